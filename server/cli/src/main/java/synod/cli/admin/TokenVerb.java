@@ -16,7 +16,9 @@ import picocli.CommandLine.Spec;
 import synod.cli.client.LocalEnsemble;
 import synod.cli.client.ServerOption;
 import synod.cli.client.UsageException;
+import synod.cli.output.JsonOption;
 import synod.client.text.TypedText;
+import synod.server.api.JsonObject;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
@@ -243,15 +245,17 @@ public final class TokenVerb {
     }
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists the tokens in one server's file.")
-    int list(@Mixin Location location) {
+    int list(@Mixin Location location, @Mixin JsonOption json) {
         return change(location, file -> {
-            for (AdminTokens.Entry entry : file.tokens().entries()) {
-                out().printf("%-20s %s%n", entry.name(), entry.role());
-            }
-            for (AdminTokens.Entry entry : file.tokens().revoked()) {
-                out().printf("%-20s %s, revoked%n", entry.name(), entry.role());
-            }
+            file.tokens().entries().forEach(entry -> print(entry, false, json));
+            file.tokens().revoked().forEach(entry -> print(entry, true, json));
         });
+    }
+
+    private static void print(AdminTokens.Entry entry, boolean isRevoked, JsonOption json) {
+        json.print(
+                JsonObject.of("name", entry.name()).with("role", entry.role()).with("revoked", isRevoked),
+                "%-20s %s%s".formatted(entry.name(), entry.role(), isRevoked ? ", revoked" : ""));
     }
 
     private interface Change {

@@ -1,13 +1,15 @@
 package synod.cli.backup;
 
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
+import java.util.stream.Stream;
 import synod.feature.backup.ZnodeVisit;
 import synod.kernel.Bytes;
+import synod.server.api.JsonObject;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
+import synod.tree.Paths;
 
 /** The ten znodes with the most data. */
 final class LargestZnodes {
@@ -30,10 +32,17 @@ final class LargestZnodes {
         });
     }
 
-    void print(PrintWriter out) {
-        largest.stream()
-                .sorted(Comparator.comparingInt(Size::bytes).reversed())
-                .forEach(size -> out.printf(
-                        "%,12d bytes  %s%n", size.bytes, new String(size.path.toArray(), StandardCharsets.UTF_8)));
+    private Stream<Size> sorted() {
+        return largest.stream().sorted(Comparator.comparingInt(Size::bytes).reversed());
+    }
+
+    List<String> lines() {
+        return sorted().map(size -> "%,12d bytes  %s".formatted(size.bytes, Paths.text(size.path)))
+                .toList();
+    }
+
+    List<JsonObject> json() {
+        return sorted().map(size -> JsonObject.of("path", Paths.text(size.path)).with("dataBytes", size.bytes))
+                .toList();
     }
 }

@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.admin.LossConsent;
+import synod.cli.output.JsonOption;
 import synod.feature.backup.TreeDifference;
 import synod.feature.backup.TreeSummary;
 import synod.feature.migration.SavedState;
@@ -247,7 +248,8 @@ public final class RecoverVerb {
                             paramLabel = "FILE",
                             description = "Saves the disk as a backup, if it has lost changes.")
                     @Nullable
-                    Path target) {
+                    Path target,
+            @Mixin JsonOption json) {
         return run(out -> {
             RecoveryFiles.Plan plan = RecoveryFiles.readPlan(file);
             Path saved = BackupFiles.choose(backup, spec.commandLine().getErr()::println);
@@ -255,7 +257,7 @@ public final class RecoverVerb {
             // No variable keeps the recovered tree, because the heap has room for only one.
             try (TreeSummary recovered =
                     TreeSummary.of(SavedState.read(saved, null).state().tree(), temporary)) {
-                printLost(plan, recovered, StoppedFolder.read(folder, logDirectory), folder, target, out);
+                printLost(plan, recovered, StoppedFolder.read(folder, logDirectory), folder, target, json);
             } catch (IOException e) {
                 throw new TransferException("the comparison needs a temporary file in " + temporary + " (" + e
                         + "). To use another directory, set SYNOD_OPTS=-Djava.io.tmpdir=DIR");
@@ -269,7 +271,7 @@ public final class RecoverVerb {
             StoppedFolder old,
             Path folder,
             @Nullable Path target,
-            PrintWriter out)
+            JsonOption json)
             throws TransferException, IOException {
         StoppedServer disk = old.content();
         if (disk.ensembleId() != plan.ensemble()) {
@@ -277,7 +279,7 @@ public final class RecoverVerb {
                     + ": name a directory of the old ensemble " + Long.toHexString(plan.ensemble()));
         }
         if (disk.lastAccepted() <= plan.chosen()) {
-            out.println(NOTHING_LOST);
+            json.text().println(NOTHING_LOST);
             return;
         }
         SortedMap<Long, Entry> later = laterValues(disk, plan);
@@ -285,10 +287,10 @@ public final class RecoverVerb {
         int[] count = new int[1];
         recovered.compare(disk.zookeeper().tree(), found -> {
             count[0]++;
-            SnapshotVerb.print(found, out);
+            SnapshotVerb.print(found, json);
         });
         if (count[0] == 0) {
-            out.println(NOTHING_LOST);
+            json.text().println(NOTHING_LOST);
         } else if (target != null) {
             SavedState.writeRecovered(old, later, target);
         }

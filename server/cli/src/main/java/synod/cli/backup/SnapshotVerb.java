@@ -3,19 +3,21 @@ package synod.cli.backup;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import synod.cli.output.JsonOption;
 import synod.cli.output.JsonText;
 import synod.cli.output.SizeTable;
 import synod.feature.backup.TreeDifference;
@@ -24,6 +26,7 @@ import synod.feature.migration.RunningZooKeeper;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.SavedZnodes;
 import synod.kernel.Bytes;
+import synod.server.api.JsonObject;
 import synod.server.data.DataPaths;
 import synod.server.files.TransferException;
 import synod.server.json.Json;
@@ -160,23 +163,38 @@ public final class SnapshotVerb {
             name = "stat",
             mixinStandardHelpOptions = true,
             description = "Prints znode and session counts, and the largest subtrees and znodes.")
-    int stat(@Parameters(paramLabel = "FILE", description = "File or dataDir.") Path file) {
+    int stat(@Parameters(paramLabel = "FILE", description = "File or dataDir.") Path file, @Mixin JsonOption json) {
         return run(out -> {
             SavedState saved = read(file);
-            LargestZnodes largest = new LargestZnodes(saved.state().tree());
-            out.println(saved.source());
-            out.println(summary(saved));
-            out.println(saved.state().tree().ephemeralCount() + " ephemeral znodes, "
-                    + saved.state().tree().approximateDataSize() + " bytes of paths and data");
-            out.println();
-            out.println("The largest subtrees:");
-            SizeTable.of(largestSubtrees(saved.state().tree())).lines().forEach(out::println);
-            out.println();
-            out.println("The single znodes with the most data:");
-            largest.print(out);
+            Tree tree = saved.state().tree();
+            List<LargestSubtrees.Size> subtrees = largestSubtrees(tree);
+            LargestZnodes largest = new LargestZnodes(tree);
+            List<String> lines = new ArrayList<>(List.of(saved.source(), summary(saved)));
+            lines.add(tree.ephemeralCount() + " ephemeral znodes, " + tree.approximateDataSize()
+                    + " bytes of paths and data");
+            lines.addAll(List.of("", "The largest subtrees:"));
+            lines.addAll(SizeTable.of(subtrees).lines());
+            lines.addAll(List.of("", "The single znodes with the most data:"));
+            lines.addAll(largest.lines());
+            json.print(
+                    totals(file, saved)
+                            .with("ephemerals", tree.ephemeralCount())
+                            .with("bytes", tree.approximateDataSize())
+                            .with(
+                                    "largestSubtrees",
+                                    subtrees.stream().map(SizeTable::json).toList())
+                            .with("largestZnodes", largest.json()),
+                    lines);
             checked(saved);
             return 0;
         });
+    }
+
+    private static JsonObject totals(Path file, SavedState saved) {
+        return JsonObject.of("file", file)
+                .with("znodes", saved.state().tree().nodeCount())
+                .with("sessions", saved.state().sessions().size())
+                .with("zxid", JsonObject.hex(saved.state().zxid()));
     }
 
     private static List<LargestSubtrees.Size> largestSubtrees(Tree tree) {
@@ -188,12 +206,20 @@ public final class SnapshotVerb {
     }
 
     @Command(name = "verify", mixinStandardHelpOptions = true, description = "Verifies all checksums in the files.")
-    int verify(@Parameters(paramLabel = "FILE", arity = "1..*", description = "Files or dataDirs.") List<Path> files) {
+    int verify(
+            @Parameters(paramLabel = "FILE", arity = "1..*", description = "Files or dataDirs.") List<Path> files,
+            @Mixin JsonOption json) {
         int code = 0;
         for (Path file : files) {
             code = Math.max(code, run(out -> {
-                out.println(file + ": good, " + summary(checked(read(file))));
-                return 0;
+                try {
+                    SavedState saved = checked(read(file));
+                    json.print(totals(file, saved).with("good", true), file + ": good, " + summary(saved));
+                    return 0;
+                } catch (TransferException e) {
+                    json.print(JsonObject.of("file", file).with("good", false).with("error", e.getMessage()));
+                    throw e;
+                }
             }));
         }
         return code;
@@ -277,12 +303,13 @@ public final class SnapshotVerb {
             @Parameters(index = "0", paramLabel = "BEFORE", description = "File or dataDir.") Path before,
             @Parameters(index = "1", paramLabel = "AFTER", description = "File or dataDir.") Path after,
             @Option(names = "--path", defaultValue = "/", paramLabel = "PATH", description = "Only this subtree.")
-                    String path) {
+                    String path,
+            @Mixin JsonOption json) {
         Bytes below = subtree(spec, path);
         return run(out -> {
             SavedState one = read(before);
             SavedState other = read(after);
-            int differences = printDifferences(one.state(), other.state(), below, out);
+            int differences = printDifferences(one.state(), other.state(), below, json);
             checked(one);
             checked(other);
             return differences == 0 ? 0 : FAILED;
@@ -290,17 +317,20 @@ public final class SnapshotVerb {
     }
 
     /** Prints one line for each znode that differs, and returns their number. */
-    private static int printDifferences(ZooKeeperState before, ZooKeeperState after, Bytes below, PrintWriter out) {
+    private static int printDifferences(ZooKeeperState before, ZooKeeperState after, Bytes below, JsonOption json) {
         int[] count = new int[1];
         TreeDifference.between(before, after, below, found -> {
             count[0]++;
-            print(found, out);
+            print(found, json);
         });
         return count[0];
     }
 
-    static void print(TreeDifference found, PrintWriter out) {
+    static void print(TreeDifference found, JsonOption json) {
         String fields = found.fields().isEmpty() ? "" : "  " + String.join(", ", found.fields());
-        out.printf("%-8s %s%s%n", found.change().name().toLowerCase(Locale.ROOT), name(found.path()), fields);
+        String change = JsonObject.word(found.change());
+        json.print(
+                JsonObject.of("path", name(found.path())).with("change", change).with("fields", found.fields()),
+                "%-8s %s%s".formatted(change, name(found.path()), fields));
     }
 }

@@ -18,6 +18,7 @@ import synod.cli.admin.AdminException;
 import synod.cli.output.HumanText;
 import synod.cli.service.PackageLayout;
 import synod.server.SettingsTrial;
+import synod.server.api.JsonObject;
 import synod.server.state.Release;
 
 /**
@@ -78,6 +79,13 @@ final class SettingsCheck {
             out.println("Synod " + release + " accepts these settings.");
         }
         return refusals.isEmpty() && unknowns.isEmpty() ? 0 : AdminException.FAILED;
+    }
+
+    /** Returns the findings of {@link #run}. */
+    JsonObject json() {
+        return JsonObject.of("release", Release.current().build())
+                .with("problems", refusals)
+                .with("unchecked", unknowns.stream().distinct().toList());
     }
 
     /** Returns the Java for the trial of the settings: the server's if it starts, or else that of this command. */

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.kernel.FeatureLevel;
+import synod.server.api.JsonObject;
 import synod.server.config.Collector;
 import synod.server.gateway.GatewaySettings;
 import synod.server.state.EnsembleUse;
@@ -58,6 +59,17 @@ final class UpgradeCheck {
         /** Returns true if the server has a limit for the data, the sessions or the watches, and is below it. */
         boolean reportsRoomFor(String part) {
             return value("synod_memory_" + part + "_bytes") < value("synod_memory_" + part + "_limit_bytes");
+        }
+
+        JsonObject json() {
+            return JsonObject.of("id", id())
+                    .with("role", role())
+                    .with("disk", state("synod_disk_state"))
+                    .with("release", release());
+        }
+
+        long id() {
+            return Long.parseLong(info("member"));
         }
 
         String role() {
@@ -235,6 +247,19 @@ final class UpgradeCheck {
             lines.add(order());
         }
         return lines;
+    }
+
+    /** Returns the content of {@link #lines}. The order is empty if no server may be stopped. */
+    JsonObject json() {
+        List<Scrape> order = !problems.isEmpty() ? List.of() : isRestartOfAll() ? servers : waiting();
+        return JsonObject.of("servers", servers.stream().map(Scrape::json).toList())
+                .with("notes", notes)
+                .with("problems", problems())
+                .with("order", order.stream().map(Scrape::id).toList());
+    }
+
+    private boolean isRestartOfAll() {
+        return !shortages.isEmpty() || waiting().isEmpty();
     }
 
     private String order() {

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminException;
 import synod.kernel.FeatureLevel;
 import synod.kernel.JsonPart;
+import synod.server.api.JsonObject;
 
 /**
  * The feature level of an ensemble, as one server reports it.
@@ -20,7 +21,11 @@ record UpgradeStatus(long level, @Nullable Long common, List<Server> servers) {
      * @param supported the levels that its release supports, such as {@code 1 to 2}; null if it is not connected
      * @param highest the highest of those levels; 0 if it is not connected
      */
-    record Server(long id, @Nullable String supported, long highest) {}
+    record Server(long id, @Nullable String supported, long highest) {
+        JsonObject json() {
+            return JsonObject.of("id", id).with("highestLevel", supported == null ? null : Long.valueOf(highest));
+        }
+    }
 
     static UpgradeStatus of(JsonPart answer) {
         List<Server> servers = answer.at("members").list().stream()
@@ -97,5 +102,13 @@ record UpgradeStatus(long level, @Nullable Long common, List<Server> servers) {
         return level < own
                 ? " The release of this command has level " + own + ": install it on the servers first."
                 : "";
+    }
+
+    JsonObject json() {
+        return JsonObject.of("level", level)
+                .with("commonLevel", common)
+                .with("canFinish", isPossible())
+                .with("finished", isFinished())
+                .with("servers", servers.stream().map(Server::json).toList());
     }
 }

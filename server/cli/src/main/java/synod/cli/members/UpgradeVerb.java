@@ -1,6 +1,5 @@
 package synod.cli.members;
 
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
 import synod.cli.admin.AdminOptions;
 import synod.cli.client.Durations;
+import synod.cli.output.JsonOption;
 import synod.kernel.FeatureLevel;
 import synod.server.state.Release;
 
@@ -54,10 +54,6 @@ public final class UpgradeVerb {
     @Spec
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
-    }
 
     private int run(Action action) throws InterruptedException {
         try {
@@ -100,14 +96,15 @@ public final class UpgradeVerb {
                                     + " Default: that of the package or the running server.")
                     @Nullable
                     Path javaHome,
-            @Mixin AdminLogin login)
+            @Mixin AdminLogin login,
+            @Mixin JsonOption json)
             throws InterruptedException {
         return run(() -> {
             if (config == null) {
                 if (javaHome != null) {
                     throw new AdminException(AdminException.USAGE, "--java-home needs --config");
                 }
-                return checkEnsemble(addresses == null ? List.of() : addresses, login);
+                return checkEnsemble(addresses == null ? List.of() : addresses, login, json);
             }
             if (addresses != null || login.ensemble().isGiven()) {
                 throw new AdminException(
@@ -118,11 +115,14 @@ public final class UpgradeVerb {
                 throw new AdminException(
                         AdminException.USAGE, "--java-home must be a directory with bin/java, unlike " + javaHome);
             }
-            return new SettingsCheck(config, javaHome, ServerLaunch.Machine.local()).run(out());
+            SettingsCheck check = new SettingsCheck(config, javaHome, ServerLaunch.Machine.local());
+            int code = check.run(json.text());
+            json.print(check.json().with("passed", code == 0));
+            return code;
         });
     }
 
-    private int checkEnsemble(List<String> addresses, AdminLogin login) throws InterruptedException {
+    private int checkEnsemble(List<String> addresses, AdminLogin login, JsonOption json) throws InterruptedException {
         Map<String, String> metrics = new LinkedHashMap<>();
         List<AdminClient> clients = new ArrayList<>();
         boolean hasSilentServer = false;
@@ -159,30 +159,31 @@ public final class UpgradeVerb {
                 && !clients.getFirst().run("migration").is("protocol", "zab")) {
             check.checkLevel(status.level());
         }
-        check.lines().forEach(out()::println);
+        boolean hasPassed = !hasSilentServer && check.problems().isEmpty();
+        json.print(check.json().with("passed", hasPassed), check.lines());
         if (status.isPossible()) {
-            out().println(status.summary());
+            json.text().println(status.summary());
         }
         if (hasSilentServer) {
             return AdminException.NOT_CONNECTED;
         }
-        return check.problems().isEmpty() ? 0 : AdminException.FAILED;
+        return hasPassed ? 0 : AdminException.FAILED;
     }
 
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
             description = "Prints the feature level and the levels that each server supports.")
-    int status(@Mixin AdminOptions options) throws InterruptedException {
+    int status(@Mixin AdminOptions options, @Mixin JsonOption json) throws InterruptedException {
         return run(() -> {
             UpgradeStatus status = UpgradeStatus.of(options.client().run("upgrade"));
-            out().println("SERVER  SUPPORTS");
+            List<String> lines = new ArrayList<>(List.of("SERVER  SUPPORTS"));
             for (UpgradeStatus.Server server : status.servers()) {
                 String supported = server.supported();
-                out().printf("%-8d%s%n", server.id(), supported == null ? "not connected" : "level " + supported);
+                lines.add("%-8d%s".formatted(server.id(), supported == null ? "not connected" : "level " + supported));
             }
-            out().println();
-            out().println(status.summary());
+            lines.addAll(List.of("", status.summary()));
+            json.print(status.json(), lines);
             return 0;
         });
     }
@@ -201,13 +202,14 @@ public final class UpgradeVerb {
                             defaultValue = "30s",
                             description = "Maximum time to wait for the new level (${DEFAULT-VALUE})."
                                     + Durations.BARE_SECONDS)
-                    int seconds)
+                    int seconds,
+            @Mixin JsonOption json)
             throws InterruptedException {
         return run(() -> {
             AdminClient client = server.client();
             UpgradeStatus status = UpgradeStatus.of(client.run("upgrade"));
             if (!status.isPossible()) {
-                out().println(status.summary());
+                json.print(status.json(), status.summary());
                 return status.isFinished() ? 0 : AdminException.FAILED;
             }
             long next = status.common() == null ? 0 : status.common();
@@ -223,7 +225,7 @@ public final class UpgradeVerb {
                 status = UpgradeStatus.of(client.run("upgrade_finish"));
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
-            out().println("The ensemble has feature level " + next + " now.");
+            json.print(status.json(), "The ensemble has feature level " + next + " now.");
             if (!status.isFinished()) {
                 spec.commandLine().getErr().println("synod: " + status.summary());
             }

@@ -2,6 +2,7 @@ package synod.cli.migration;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import synod.cli.admin.Consent;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.Durations;
 import synod.cli.client.UsageException;
+import synod.cli.output.JsonOption;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
@@ -29,6 +31,7 @@ import synod.feature.migration.StoppedException;
 import synod.feature.migration.SwitchPause;
 import synod.kernel.JsonPart;
 import synod.server.Features;
+import synod.server.api.JsonObject;
 import synod.server.files.TransferException;
 import synod.server.json.Json;
 
@@ -71,6 +74,9 @@ public final class MigrateVerb {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
+    /** The message of the last failure. */
+    private @Nullable String failure;
+
     private interface Action {
         void run() throws IOException, InterruptedException, TransferException;
     }
@@ -79,8 +85,8 @@ public final class MigrateVerb {
         return spec.commandLine().getOut();
     }
 
-    private RollingReplacement replacement(ConnectionOptions servers) {
-        return new RollingReplacement(new OptionsAccess(servers, servers.servers()), Features.ALL.parser(), out());
+    private static RollingReplacement replacement(ConnectionOptions servers, PrintWriter out) {
+        return new RollingReplacement(new OptionsAccess(servers, servers.servers()), Features.ALL.parser(), out);
     }
 
     private int run(Action action) throws InterruptedException {
@@ -98,7 +104,31 @@ public final class MigrateVerb {
         }
     }
 
+    private interface Check {
+        void run(PrintWriter out) throws IOException, InterruptedException, TransferException;
+    }
+
+    /** Runs a check that reports in sentences. Those of a finding begin with its kind. */
+    private int verdict(JsonOption json, Check check) throws InterruptedException {
+        StringWriter report = new StringWriter();
+        int code = run(() -> check.run(json.isGiven() ? new PrintWriter(report) : out()));
+        json.print(JsonObject.of("passed", code == 0)
+                .with("error", failure)
+                .with("problems", findings(report, "Problem: "))
+                .with("warnings", findings(report, "Warning: ")));
+        return code;
+    }
+
+    private static List<String> findings(StringWriter report, String kind) {
+        return report.toString()
+                .lines()
+                .filter(line -> line.startsWith(kind))
+                .map(line -> line.substring(kind.length()))
+                .toList();
+    }
+
     private int fail(Exception reason, int code) {
+        failure = reason.getMessage();
         spec.commandLine().getErr().println("synod: " + reason.getMessage());
         return code;
     }
@@ -116,13 +146,14 @@ public final class MigrateVerb {
     int check(
             @Mixin ConnectionOptions servers,
             @Option(names = "--config", paramLabel = "FILE", description = CONFIG) @Nullable List<Path> files,
-            @Mixin MachineOptions machine)
+            @Mixin MachineOptions machine,
+            @Mixin JsonOption json)
             throws InterruptedException {
-        return run(() -> {
+        return verdict(json, out -> {
             if (files == null) {
-                new Takeover(machine, servers, new ReplacementStep.Limits(TAKEOVER_SECONDS, 0, 0), out()).forward(true);
+                new Takeover(machine, servers, new ReplacementStep.Limits(TAKEOVER_SECONDS, 0, 0), out).forward(true);
             } else {
-                replacement(servers).check(files, false, machine.heapMiB());
+                replacement(servers, out).check(files, false, machine.heapMiB());
             }
         });
     }
@@ -250,7 +281,7 @@ public final class MigrateVerb {
                         AdminException.USAGE,
                         "name the zoo.cfg of a server with --config: running servers do not show all their settings");
             }
-            RollingReplacement replacement = replacement(servers);
+            RollingReplacement replacement = replacement(servers, out());
             replacement.check(files == null ? List.of() : files, isBack, OptionalLong.empty());
             replacement.run(isBack, command, step.limits(seconds));
         });
@@ -261,45 +292,52 @@ public final class MigrateVerb {
             description = "Compares the data, Stat, ACL and children of each znode on all servers.",
             mixinStandardHelpOptions = true,
             abbreviateSynopsis = true)
-    int compare(@Mixin ConnectionOptions servers) throws InterruptedException {
-        return run(() -> replacement(servers).compare());
+    int compare(@Mixin ConnectionOptions servers, @Mixin JsonOption json) throws InterruptedException {
+        return verdict(json, out -> replacement(servers, out).compare());
     }
 
     @Command(
             name = "status",
             description = "Shows each Synod server's protocol, and whether it is ready to switch.",
             mixinStandardHelpOptions = true)
-    int status(@Mixin SwitchOptions servers) throws InterruptedException {
+    int status(@Mixin SwitchOptions servers, @Mixin JsonOption json) throws InterruptedException {
         List<String> addresses = new ArrayList<>();
         List<SwitchOptions.Report> leaders = new ArrayList<>();
         int code = run(() -> addresses.addAll(servers.addresses()));
         for (String address : addresses) {
             code = Math.max(code, run(() -> {
-                SwitchOptions.Report report = servers.ask(address);
-                String state = report.fields().flag("is_serving") ? "serves" : "does not serve";
-                if (report.isLeader() && report.commands() == null) {
-                    state = "leads";
-                } else if (report.isLeader()) {
-                    String obstacle = report.fields().textOrNull("obstacle");
-                    state = obstacle == null ? "leads, and can switch" : "leads, and cannot switch: " + obstacle;
-                    if (obstacle == null && randomPasswords(report.fields()) != null) {
-                        state += " after it has waited for " + randomPasswords(report.fields());
-                    }
+                SwitchOptions.Report report;
+                try {
+                    report = servers.ask(address);
+                } catch (AdminException e) {
+                    json.print(JsonObject.of("server", address).with("error", e.getMessage()));
+                    throw e;
                 }
-                out().printf(
-                                "%s  server %s  %-5s  %s%n",
-                                address,
-                                report.fields().shown("id"),
-                                report.fields().shown("protocol"),
-                                state);
+                json.print(report.json(), statusLine(report));
                 if (report.isLeader()) {
                     leaders.add(report);
                 }
                 report.requireRoom();
             }));
         }
-        leaders.forEach(this::printPause);
+        leaders.forEach(leader -> printPause(leader, json.text()));
         return code;
+    }
+
+    private static String statusLine(SwitchOptions.Report report) {
+        JsonPart fields = report.fields();
+        String state = fields.flag("is_serving") ? "serves" : "does not serve";
+        if (report.isLeader() && report.commands() == null) {
+            state = "leads";
+        } else if (report.isLeader()) {
+            String obstacle = fields.textOrNull("obstacle");
+            state = obstacle == null ? "leads, and can switch" : "leads, and cannot switch: " + obstacle;
+            if (obstacle == null && randomPasswords(fields) != null) {
+                state += " after it has waited for " + randomPasswords(fields);
+            }
+        }
+        return "%s  server %s  %-5s  %s"
+                .formatted(report.address(), fields.shown("id"), fields.shown("protocol"), state);
     }
 
     @Command(
@@ -344,7 +382,7 @@ public final class MigrateVerb {
             Map<String, String> request = Map.of("to", to, "drop", drop, "accept_pause", "true");
             if (all.stream().noneMatch(report -> report.fields().is("protocol", to))) {
                 all.forEach(SwitchOptions.Report::requireRoom);
-                printPause(leaderOf(all));
+                printPause(leaderOf(all), out());
                 if (!acceptsPause) {
                     requireShortPause(leaderOf(all).fields());
                 }
@@ -410,12 +448,12 @@ public final class MigrateVerb {
                 + ". Start Apache ZooKeeper now."));
     }
 
-    private void printPause(SwitchOptions.Report leader) {
+    private static void printPause(SwitchOptions.Report leader, PrintWriter out) {
         JsonPart fields = leader.fields();
         if (fields.has("expected_pause_ms")) {
             new SwitchPause(fields.number("expected_pause_ms"))
                     .against(fields.number("shortest_session_ms"))
-                    .forEach(out()::println);
+                    .forEach(out::println);
         }
     }
 

@@ -17,6 +17,7 @@ import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
 import synod.cli.client.Durations;
 import synod.kernel.JsonPart;
+import synod.server.api.JsonObject;
 
 /** Options that name the HTTP ports of all servers or a {@link LocalServer}, and the questions to them about a migration. */
 final class SwitchOptions {
@@ -93,6 +94,22 @@ final class SwitchOptions {
 
         boolean isLeader() {
             return fields.flag("is_serving") && fields.is("leader", fields.shown("id"));
+        }
+
+        /** Only a leader that was asked with a command knows whether the ensemble can switch. */
+        JsonObject json() {
+            boolean isKnown = isLeader() && commands != null;
+            return JsonObject.of("server", address)
+                    .with("id", fields.numberOrNull("id"))
+                    .with("protocol", fields.textOrNull("protocol"))
+                    .with("serving", fields.flag("is_serving"))
+                    .with("leader", isLeader())
+                    .with("finished", fields.flag("is_finished"))
+                    .with("canSwitch", isKnown ? Boolean.valueOf(!fields.has("obstacle")) : null)
+                    .with("obstacle", isKnown ? fields.textOrNull("obstacle") : null)
+                    .with("shortage", fields.textOrNull("shortage"))
+                    .with("expectedPauseMillis", fields.numberOrNull("expected_pause_ms"))
+                    .with("error", null);
         }
 
         boolean servesWith(String protocol) {

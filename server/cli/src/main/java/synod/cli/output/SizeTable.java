@@ -1,6 +1,7 @@
 package synod.cli.output;
 
 import java.util.List;
+import synod.server.api.JsonObject;
 import synod.server.state.LargestSubtrees;
 import synod.tree.Paths;
 
@@ -20,5 +21,13 @@ public final class SizeTable {
                     HumanText.inline(Paths.text(size.path()))));
         }
         return table;
+    }
+
+    /** Returns one row for {@code --json}. */
+    public static JsonObject json(LargestSubtrees.Size size) {
+        return JsonObject.of("path", Paths.text(size.path()))
+                .with("znodes", size.znodes())
+                .with("dataBytes", size.dataBytes())
+                .with("memoryBytes", size.memoryBytes());
     }
 }

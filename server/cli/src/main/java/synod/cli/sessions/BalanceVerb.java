@@ -19,10 +19,12 @@ import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
 import synod.cli.admin.Consent;
 import synod.cli.output.HumanText;
+import synod.cli.output.JsonOption;
 import synod.cli.output.Table;
 import synod.cli.sessions.Balance.Load;
 import synod.cli.sessions.Balance.Move;
 import synod.kernel.JsonPart;
+import synod.server.api.JsonObject;
 
 /** Implements {@code synod balance}, which moves idle clients from the fullest servers to the others. */
 @Command(
@@ -61,6 +63,9 @@ public final class BalanceVerb implements Callable<Integer> {
     @Mixin
     private Consent consent = new Consent();
 
+    @Mixin
+    private JsonOption json = new JsonOption();
+
     @Option(names = "--rate", paramLabel = "N", description = "Disconnects per second, at most 1000 (10).")
     private int rate = 10;
 
@@ -84,7 +89,7 @@ public final class BalanceVerb implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--limit must be at least 1");
         }
         try {
-            balance(server.client(), spec.commandLine().getOut());
+            balance(server.client(), json.text());
             return 0;
         } catch (AdminException e) {
             spec.commandLine().getOut().flush();
@@ -122,6 +127,8 @@ public final class BalanceVerb implements Callable<Integer> {
             }
             if (consent.ask(out)) {
                 finish(balance, run(client, members, balance, out), out);
+            } else {
+                report(balance, loads);
             }
         } else {
             finish(balance, loads, out);
@@ -213,7 +220,21 @@ public final class BalanceVerb implements Callable<Integer> {
         table.lines().forEach(out::println);
     }
 
-    private static void finish(Balance balance, List<Load> loads, PrintWriter out) {
+    private void report(Balance balance, List<Load> loads) {
+        List<JsonObject> servers = loads.stream()
+                .map(load -> JsonObject.of("id", Long.valueOf(load.server()))
+                        .with("clients", load.clients())
+                        .with("canMove", load.movable())
+                        .with("toMove", balance.surplus(load, loads)))
+                .toList();
+        json.print(JsonObject.of("even", balance.isEven(loads))
+                .with("maxClients", balance.limit(loads))
+                .with("moved", balance.moved())
+                .with("servers", servers));
+    }
+
+    private void finish(Balance balance, List<Load> loads, PrintWriter out) {
+        report(balance, loads);
         if (!balance.isEven(loads)) {
             String reason =
                     balance.movesLeft() == 0 && loads.stream().anyMatch(load -> balance.surplus(load, loads) > 0)

@@ -17,7 +17,9 @@ import synod.cli.admin.AdminOptions;
 import synod.cli.admin.Consent;
 import synod.cli.client.ChrootPaths;
 import synod.cli.output.HumanText;
+import synod.cli.output.JsonOption;
 import synod.kernel.JsonPart;
+import synod.server.api.JsonObject;
 
 /** Implements {@code synod expire}, which takes a session of either service from its client. */
 @Command(
@@ -56,6 +58,9 @@ public final class ExpireVerb implements Callable<Integer> {
     @Mixin
     private Consent consent = new Consent();
 
+    @Mixin
+    private JsonOption json = new JsonOption();
+
     @Parameters(
             paramLabel = "ID",
             description = "Session id: hexadecimal with 0x for ZooKeeper clients, decimal for the lock service.")
@@ -68,7 +73,7 @@ public final class ExpireVerb implements Callable<Integer> {
                     spec.commandLine(), "a session looks like 0x7e4e2a1b00000003, or like 7 for the lock service");
         }
         try {
-            end(server.client(), spec.commandLine().getOut());
+            end(server.client(), json.text());
             return 0;
         } catch (AdminException e) {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
@@ -90,8 +95,15 @@ public final class ExpireVerb implements Callable<Integer> {
         if (session.has("refusal")) {
             throw failure(session.shown("refusal"));
         }
-        preview(session, isOfLocks, pathsInChroot(session, isOfLocks), out);
+        List<String> paths = pathsInChroot(session, isOfLocks);
+        preview(session, isOfLocks, paths, out);
+        JsonObject result = JsonObject.of("session", id)
+                .with("service", session.shown("service"))
+                .with("timeoutMillis", session.number("timeoutMillis"))
+                .with("paths", paths)
+                .with("totalPaths", session.numberOrNull("numPaths"));
         if (!consent.ask(out)) {
+            json.print(result.with("ended", false));
             return;
         }
         JsonPart answer = client.slowApi("POST", ROUTE, "/" + id, Map.of());
@@ -101,7 +113,7 @@ public final class ExpireVerb implements Callable<Integer> {
         out.println("The client cannot continue the session. Waiting for its end.");
         out.flush();
         awaitEnd(client, 3 * session.number("timeoutMillis") + SPARE_MILLIS);
-        out.println("Session " + id + " has ended.");
+        json.print(result.with("ended", true), "Session " + id + " has ended.");
     }
 
     /** A session does not tell its chroot. Only its ephemeral znodes can show that it belongs to the user's application. */

@@ -1,6 +1,8 @@
 package synod.cli.tx;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,6 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.UsageException;
+import synod.cli.output.JsonOption;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.Event;
@@ -32,6 +35,7 @@ import synod.registry.RegistryLimits;
 import synod.registry.RegistryReply;
 import synod.registry.RegistryRequest;
 import synod.registry.Ruling;
+import synod.server.api.JsonObject;
 
 /** Implements {@code synod tx list}, {@code show}, {@code resolve}, {@code forget} and {@code relocate}, on the outcome registry. */
 final class OutcomeVerbs {
@@ -107,22 +111,31 @@ final class OutcomeVerbs {
             mixinStandardHelpOptions = true,
             footer = {"", EXIT_CODES, "", "Example:", "  synod tx list bank"})
     static final class ListOutcomes extends RealmVerb {
+        @Mixin
+        private JsonOption json = new JsonOption();
+
         @Override
         int run(Client client) throws InterruptedException {
             RegistryReply page = send(client, new RegistryCommand.Read(GlobalId.FIRST));
             for (OpenEpoch epoch : page.epochs()) {
-                System.out.println("manager " + epoch.instance() + ": epoch " + epoch.id() + ", session 0x"
-                        + Long.toHexString(epoch.session()));
+                String session = JsonObject.hex(epoch.session());
+                json.print(
+                        JsonObject.of("manager", epoch.instance())
+                                .with("epoch", epoch.id())
+                                .with("session", session),
+                        "manager " + epoch.instance() + ": epoch " + epoch.id() + ", session " + session);
             }
             if (page.entries().isEmpty()) {
-                System.out.println("no transactions");
+                json.text().println("no transactions");
             }
             for (; !page.entries().isEmpty(); page = pageAfter(client, page)) {
                 for (OutcomeEntry entry : page.entries()) {
-                    System.out.println(head(entry)
-                            + entry.branches().stream()
-                                    .map(branch -> ", " + branch.resource() + " " + word(branch.state()))
-                                    .collect(Collectors.joining()));
+                    json.print(
+                            json(entry),
+                            head(entry)
+                                    + entry.branches().stream()
+                                            .map(branch -> ", " + branch.resource() + " " + word(branch.state()))
+                                            .collect(Collectors.joining()));
                 }
             }
             return 0;
@@ -135,6 +148,9 @@ final class OutcomeVerbs {
             mixinStandardHelpOptions = true,
             footer = {"", EXIT_CODES, "", "Example:", "  synod tx show bank 5f3a9c01d2e4b687-12-345"})
     static final class ShowOutcome extends RealmVerb {
+        @Mixin
+        private JsonOption json = new JsonOption();
+
         @Parameters(index = "1", paramLabel = "ID", description = "Transaction id.")
         private String id = "";
 
@@ -153,15 +169,15 @@ final class OutcomeVerbs {
                 return fail(
                         REFUSED, "transaction " + id + " has no entry: it is finished, aborted, or not decided yet");
             }
-            System.out.println(head(entry));
-            System.out.println("manager: "
+            List<String> lines = new ArrayList<>(List.of(head(entry)));
+            lines.add("manager: "
                     + page.epochs().stream()
                             .filter(epoch -> epoch.id().equals(wanted.epoch()))
                             .map(OpenEpoch::instance)
                             .findFirst()
                             .orElse("gone; any manager of the realm finishes the transaction"));
             if (!entry.note().isEmpty()) {
-                System.out.println("operator: " + entry.note());
+                lines.add("operator: " + entry.note());
             }
             Set<String> fingerprints = new TreeSet<>();
             for (BranchRecord branch : entry.branches()) {
@@ -169,17 +185,17 @@ final class OutcomeVerbs {
                 detail.fingerprints()
                         .forEach((resource, value) -> fingerprints.add("fingerprint of " + resource + ": " + value));
                 String kind = branch.state() == BranchState.PENDING ? "id in the database " : "";
-                System.out.println("branch " + branch.number() + " at " + branch.resource() + ": "
-                        + word(branch.state()) + (detail.text().isEmpty() ? "" : " (" + kind + detail.text() + ")"));
+                lines.add("branch " + branch.number() + " at " + branch.resource() + ": " + word(branch.state())
+                        + (detail.text().isEmpty() ? "" : " (" + kind + detail.text() + ")"));
             }
-            fingerprints.forEach(System.out::println);
+            lines.addAll(fingerprints);
             if (entry.branches().stream().anyMatch(branch -> branch.state().isDamage())) {
-                System.out.println(
-                        "next: repair the data, then run: synod tx forget " + realm + " " + id + " --reason TEXT");
+                lines.add("next: repair the data, then run: synod tx forget " + realm + " " + id + " --reason TEXT");
             } else if (!entry.isFinished()) {
-                System.out.println(
+                lines.add(
                         "next: keep a manager running that can reach these resources. Its log has their last answers");
             }
+            json.print(json(entry), lines);
             return 0;
         }
     }
@@ -369,6 +385,22 @@ final class OutcomeVerbs {
                             + ". The next recovery pass of a manager continues there");
             return 0;
         }
+    }
+
+    private static JsonObject json(OutcomeEntry entry) {
+        List<JsonObject> branches = entry.branches().stream()
+                .map(branch -> JsonObject.of("number", branch.number())
+                        .with("resource", branch.resource())
+                        .with("state", JsonObject.word(branch.state()))
+                        .with("detail", BranchDetail.of(branch).text())
+                        .with("fingerprints", BranchDetail.of(branch).fingerprints()))
+                .toList();
+        return JsonObject.of("id", entry.id())
+                .with("outcome", entry.isDelegated() ? "delegated" : entry.isCommitted() ? "committed" : "aborted")
+                .with("marker", entry.isDelegated() ? entry.marker() : null)
+                .with("timeMillis", entry.timeMillis())
+                .with("note", entry.note())
+                .with("branches", branches);
     }
 
     private static String head(OutcomeEntry entry) {

@@ -12,7 +12,6 @@ import synod.cli.client.FailureHandler;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
-import synod.cli.output.JsonText;
 import synod.cli.output.SizeTable;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
@@ -112,17 +111,9 @@ public final class DuVerb implements Callable<Integer> {
 
     private void print(List<LargestSubtrees.Size> sizes) {
         if (isJson) {
-            sizes.forEach(size -> context.out().line(Json.compact(json(size))));
+            sizes.forEach(size -> context.out().line(Json.compact(SizeTable.json(size))));
         } else {
             SizeTable.of(sizes).lines().forEach(context.out()::line);
         }
-    }
-
-    private static Map<String, @Nullable Object> json(LargestSubtrees.Size size) {
-        Map<String, @Nullable Object> object = JsonText.of(Paths.text(size.path()));
-        object.put("znodes", size.znodes());
-        object.put("dataBytes", size.dataBytes());
-        object.put("memoryBytes", size.memoryBytes());
-        return object;
     }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.CommandRun;
 import synod.cli.Main;
 import synod.cli.Verbs;
 import synod.client.Call;
@@ -32,11 +33,11 @@ final class JsonOutputPageTest {
     private static final PageText PAGE = PageText.read(FILE);
     private static final PageText API = PageText.read("docs/reference/http-api.md");
 
-    private final FieldTable fields = new FieldTable("Command", "stat", "stats", "figures", "counts");
+    private final FieldTable fields = new FieldTable("Command", "stat", "stats", "figures", "counts", "fingerprints");
     private final PageServer server;
 
     JsonOutputPageTest(@TempDir Path folder) throws IOException {
-        server = PageServer.serving(folder, "");
+        server = PageServer.serving(folder, "admin.rateLimiterIntervalInMS=0");
     }
 
     @AfterEach
@@ -52,6 +53,8 @@ final class JsonOutputPageTest {
         addWatch();
         addHistory();
         addBackups(folder);
+        addSnapshots(folder);
+        addOperations(folder);
         fields.add("an error", PageServer.json(1, "get /missing --server " + server.address()));
         fields.check(FILE, "json");
 
@@ -96,6 +99,48 @@ final class JsonOutputPageTest {
         fields.add("`backup verify`", verified);
         assertThat(Fields.at(verified, "good")).containsExactlyInAnyOrder(true, false);
         assertThat(Fields.at(verified, "zxid")).containsAll(Fields.at(listed, "zxid"));
+    }
+
+    private void addSnapshots(Path folder) {
+        Path before = folder.resolve("before");
+        Path after = folder.resolve("after");
+        assertThat(server.run("backup save " + before).code()).isZero();
+        server.json("create /later data");
+        assertThat(server.run("backup save " + after).code()).isZero();
+        fields.add("`snapshot stat`", PageServer.json(0, "snapshot stat " + after));
+        Object verified = PageServer.json(1, "snapshot verify " + after + " " + folder.resolve("torn.backup"));
+        assertThat(Fields.at(verified, "good")).containsExactly(true, false);
+        fields.add("`snapshot verify`", verified);
+        Object differences = PageServer.json(1, "snapshot diff --path /later " + before + " " + after);
+        assertThat(Fields.at(differences, "change")).containsExactly("created");
+        fields.add("`snapshot diff`, `recover diff`", differences);
+    }
+
+    private void addOperations(Path folder) throws InterruptedException {
+        Object check = server.json("upgrade check");
+        assertThat(Fields.at(check, "passed")).containsExactly(true);
+        fields.add("`upgrade check`", check);
+        fields.add("`upgrade status`, `upgrade finish`", server.json("upgrade status"), server.json("upgrade finish"));
+        Object balance = server.json("balance --dry-run");
+        assertThat(Fields.at(balance, "even")).containsExactly(true);
+        fields.add("`balance`", balance);
+        try (Client stuck = server.connect()) {
+            Object preview = server.json("expire --dry-run 0x" + Long.toHexString(stuck.sessionId()));
+            assertThat(Fields.at(preview, "ended")).containsExactly(false);
+            fields.add("`expire`", preview);
+        }
+        Object silent = PageServer.json(3, "migrate status --admin 127.0.0.1:" + Ports.free());
+        assertThat(Fields.at(silent, "error")).singleElement().asString().contains("no answer");
+        fields.add("`migrate status`", server.json("migrate status"), silent);
+        Object refused = PageServer.json(1, "migrate check --config zoo.cfg --server " + server.address());
+        assertThat(Fields.at(refused, "passed")).containsExactly(false);
+        assertThat(Fields.at(refused, "problems")).isNotEmpty();
+        fields.add("`migrate check`, `migrate compare`", refused);
+        String tokens = " --file " + folder.resolve("tokens");
+        assertThat(CommandRun.of(List.of(("token create job --role viewer" + tokens).split(" ")))
+                        .code())
+                .isZero();
+        fields.add("`token list`", PageServer.json(0, "token list" + tokens));
     }
 
     private void addSessions() throws IOException {
