@@ -737,14 +737,14 @@ public final class Call<T> {
     }
 
     private static void addFlags(Request write, Set<KeeperFlag> flags) {
-        switch (write.kind()) {
-            case CREATE_IF_MISSING -> flags.add(KeeperFlag.CREATE_IF_NOT_EXISTS);
-            case TRY_DELETE -> flags.add(KeeperFlag.TRY_REMOVE);
-            case DELETE_RECURSIVE -> flags.add(KeeperFlag.REMOVE_RECURSIVE);
-            case CHECK_MISSING -> flags.add(KeeperFlag.CHECK_NOT_EXISTS);
-            case CHECK_STAT -> flags.add(KeeperFlag.CHECK_STAT);
-            case MULTI -> ((Request.Multi) write).parts().forEach(part -> addFlags(part, flags));
-            case CREATE, DELETE, SET_DATA, SET_ACL, CHECK -> {
+        switch (write) {
+            case Request.CreateIfMissing _ -> flags.add(KeeperFlag.CREATE_IF_NOT_EXISTS);
+            case Request.TryDelete _ -> flags.add(KeeperFlag.TRY_REMOVE);
+            case Request.DeleteRecursive _ -> flags.add(KeeperFlag.REMOVE_RECURSIVE);
+            case Request.CheckMissing _ -> flags.add(KeeperFlag.CHECK_NOT_EXISTS);
+            case Request.CheckStat _ -> flags.add(KeeperFlag.CHECK_STAT);
+            case Request.Multi multi -> multi.parts().forEach(part -> addFlags(part, flags));
+            case Request.Create _, Request.Delete _, Request.SetData _, Request.SetAcl _, Request.Check _ -> {
                 // Every server has these.
             }
         }

@@ -87,48 +87,32 @@ record Chroot(String root) {
     }
 
     private Request toServer(Request write) {
-        return switch (write.kind()) {
-            case CREATE -> {
-                Request.Create create = (Request.Create) write;
-                // The server appends the number to the path, so without the slash it would create a sibling of the
-                // root.
-                Bytes path = create.mode().isSequential() && create.path().equals(Paths.ROOT)
-                        ? Paths.of(root + "/")
-                        : toServer(create.path());
-                yield new Request.Create(
-                        path, create.data(), create.acl(), create.mode(), create.ttlMillis(), create.withStat());
-            }
-            case DELETE -> {
-                Request.Delete delete = (Request.Delete) write;
-                yield new Request.Delete(toServer(delete.path()), delete.version());
-            }
-            case SET_DATA -> {
-                Request.SetData set = (Request.SetData) write;
-                yield new Request.SetData(toServer(set.path()), set.data(), set.version());
-            }
-            case SET_ACL -> {
-                Request.SetAcl set = (Request.SetAcl) write;
-                yield new Request.SetAcl(toServer(set.path()), set.acl(), set.version());
-            }
-            case CHECK -> {
-                Request.Check check = (Request.Check) write;
-                yield new Request.Check(toServer(check.path()), check.version());
-            }
-            case CREATE_IF_MISSING ->
-                new Request.CreateIfMissing((Request.Create) toServer(((Request.CreateIfMissing) write).create()));
-            case TRY_DELETE -> new Request.TryDelete(toServer(write.path()), ((Request.TryDelete) write).version());
-            case DELETE_RECURSIVE ->
-                new Request.DeleteRecursive(toServer(write.path()), ((Request.DeleteRecursive) write).limit());
-            case CHECK_MISSING ->
-                new Request.CheckMissing(toServer(write.path()), ((Request.CheckMissing) write).version());
-            case CHECK_STAT -> {
-                Request.CheckStat check = (Request.CheckStat) write;
-                yield new Request.CheckStat(toServer(check.path()), check.version(), check.expected());
-            }
-            case MULTI ->
-                new Request.Multi(((Request.Multi) write)
-                        .parts().stream().map(this::toServer).toList());
+        return switch (write) {
+            case Request.Create create -> toServer(create);
+            case Request.Delete delete -> new Request.Delete(toServer(delete.path()), delete.version());
+            case Request.SetData set -> new Request.SetData(toServer(set.path()), set.data(), set.version());
+            case Request.SetAcl set -> new Request.SetAcl(toServer(set.path()), set.acl(), set.version());
+            case Request.Check check -> new Request.Check(toServer(check.path()), check.version());
+            case Request.CreateIfMissing wanted -> new Request.CreateIfMissing(toServer(wanted.create()));
+            case Request.TryDelete tryDelete -> new Request.TryDelete(toServer(write.path()), tryDelete.version());
+            case Request.DeleteRecursive deleteRecursive ->
+                new Request.DeleteRecursive(toServer(write.path()), deleteRecursive.limit());
+            case Request.CheckMissing checkMissing ->
+                new Request.CheckMissing(toServer(write.path()), checkMissing.version());
+            case Request.CheckStat check ->
+                new Request.CheckStat(toServer(check.path()), check.version(), check.expected());
+            case Request.Multi multi ->
+                new Request.Multi(multi.parts().stream().map(this::toServer).toList());
         };
+    }
+
+    private Request.Create toServer(Request.Create create) {
+        // The server appends the number to the path, so without the slash it would create a sibling of the root.
+        Bytes path = create.mode().isSequential() && create.path().equals(Paths.ROOT)
+                ? Paths.of(root + "/")
+                : toServer(create.path());
+        return new Request.Create(
+                path, create.data(), create.acl(), create.mode(), create.ttlMillis(), create.withStat());
     }
 
     private RearmedWatches toServer(RearmedWatches lists) {

@@ -9,28 +9,8 @@ import synod.kernel.Bytes;
  * the order of the protocol. The version -1 matches every version.
  */
 public sealed interface Request {
-    /** Returns the kind of this request. */
-    Kind kind();
-
     /** Returns the path as it was sent; empty for a multi. */
     Bytes path();
-
-    /**
-     * Kinds of requests. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs work.
-     */
-    enum Kind {
-        CREATE,
-        DELETE,
-        SET_DATA,
-        SET_ACL,
-        CHECK,
-        MULTI,
-        CREATE_IF_MISSING,
-        TRY_DELETE,
-        DELETE_RECURSIVE,
-        CHECK_MISSING,
-        CHECK_STAT
-    }
 
     /**
      * Creates one znode.
@@ -48,55 +28,25 @@ public sealed interface Request {
         public Create(Bytes path, @Nullable Bytes data, List<Acl> acl, CreateMode mode, boolean withStat) {
             this(path, data, acl, mode, -1, withStat);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.CREATE;
-        }
     }
 
     /** Deletes one znode that has no children. */
-    record Delete(Bytes path, int version) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.DELETE;
-        }
-    }
+    record Delete(Bytes path, int version) implements Request {}
 
     /** Replaces the data; null and empty differ. */
-    record SetData(Bytes path, @Nullable Bytes data, int version) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.SET_DATA;
-        }
-    }
+    record SetData(Bytes path, @Nullable Bytes data, int version) implements Request {}
 
     /** Replaces the access list. {@code version} is compared with {@link Stat#aversion}. */
-    record SetAcl(Bytes path, List<Acl> acl, int version) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.SET_ACL;
-        }
-    }
+    record SetAcl(Bytes path, List<Acl> acl, int version) implements Request {}
 
     /** Compares a version and changes nothing. Allowed only inside {@link Multi}. */
-    record Check(Bytes path, int version) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.CHECK;
-        }
-    }
+    record Check(Bytes path, int version) implements Request {}
 
     /**
      * Executes all parts or none, at one zxid. Each part sees the results of the parts before it. A part cannot be a
      * multi.
      */
     record Multi(List<Request> parts) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.MULTI;
-        }
-
         @Override
         public Bytes path() {
             return Bytes.EMPTY;
@@ -106,49 +56,24 @@ public sealed interface Request {
     /** Like a create, but succeeds without a change if the znode exists. A sequential mode is refused. */
     record CreateIfMissing(Create create) implements Request {
         @Override
-        public Kind kind() {
-            return Kind.CREATE_IF_MISSING;
-        }
-
-        @Override
         public Bytes path() {
             return create.path();
         }
     }
 
     /** Like a delete, but succeeds without a change if the znode is missing, has another version, or has children. */
-    record TryDelete(Bytes path, int version) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.TRY_DELETE;
-        }
-    }
+    record TryDelete(Bytes path, int version) implements Request {}
 
     /**
      * Deletes a znode and all its descendants, or nothing. Succeeds without a change if the znode is missing.
      *
      * @param limit the maximum number of znodes, unsigned; a larger subtree gives {@link ErrorCode#NOT_EMPTY}
      */
-    record DeleteRecursive(Bytes path, int limit) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.DELETE_RECURSIVE;
-        }
-    }
+    record DeleteRecursive(Bytes path, int limit) implements Request {}
 
     /** Fails if the znode exists with this version, and changes nothing. Allowed only inside {@link Multi}. */
-    record CheckMissing(Bytes path, int version) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.CHECK_MISSING;
-        }
-    }
+    record CheckMissing(Bytes path, int version) implements Request {}
 
     /** Like {@link Check}, but also compares each field of {@code expected} that is not -1. */
-    record CheckStat(Bytes path, int version, Stat expected) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.CHECK_STAT;
-        }
-    }
+    record CheckStat(Bytes path, int version, Stat expected) implements Request {}
 }

@@ -161,10 +161,7 @@ public sealed interface Txn {
      * ended. The first part of a multi gets the code. An empty multi is refused as a whole.
      */
     static Txn refused(Request request, ErrorCode code, long zxid, long timeMillis) {
-        if (request.kind() != Request.Kind.MULTI) {
-            return new Failed(zxid, timeMillis, code);
-        }
-        int count = ((Request.Multi) request).parts().size();
+        int count = request instanceof Request.Multi multi ? multi.parts().size() : 0;
         return count == 0 ? new Failed(zxid, timeMillis, code) : new MultiFailed(zxid, timeMillis, 0, count, code);
     }
 }

@@ -108,9 +108,10 @@ final class RequestPaths {
                         names += (long) children * (page.withStats() ? NAMES_PER_DETAIL : 1);
                     }
                 }
-                case OpCode.MULTI ->
-                    ((Request.Multi) RequestDecoder.write(type, body)).parts().forEach(this::measureWrite);
-                case OpCode.REMOVE_RECURSIVE -> measureWrite(RequestDecoder.write(type, body));
+                case OpCode.MULTI, OpCode.REMOVE_RECURSIVE -> {
+                    Request write = RequestDecoder.write(type, body);
+                    (write instanceof Request.Multi multi ? multi.parts() : List.of(write)).forEach(this::measureWrite);
+                }
                 // The path says all about the other operations.
                 default -> measurePart(path(frame), type);
             }

@@ -17,10 +17,15 @@ public enum WriteLimit {
     }
 
     private static boolean canGrow(Request request) {
-        return switch (request.kind()) {
-            case CREATE, CREATE_IF_MISSING, SET_DATA, SET_ACL -> true;
-            case DELETE, TRY_DELETE, DELETE_RECURSIVE, CHECK, CHECK_MISSING, CHECK_STAT -> false;
-            case MULTI -> ((Request.Multi) request).parts().stream().anyMatch(WriteLimit::canGrow);
+        return switch (request) {
+            case Request.Create _, Request.CreateIfMissing _, Request.SetData _, Request.SetAcl _ -> true;
+            case Request.Delete _,
+                    Request.TryDelete _,
+                    Request.DeleteRecursive _,
+                    Request.Check _,
+                    Request.CheckMissing _,
+                    Request.CheckStat _ -> false;
+            case Request.Multi multi -> multi.parts().stream().anyMatch(WriteLimit::canGrow);
         };
     }
 }

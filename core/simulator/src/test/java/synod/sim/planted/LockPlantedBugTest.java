@@ -82,9 +82,9 @@ final class LockPlantedBugTest {
                                 "a fence is tested on arrival",
                                 "write of a former holder",
                                 "EarlyAclCheck",
-                                "case CHECK, CHECK_MISSING, CHECK_STAT, MULTI -> ErrorCode.OK;",
-                                "case CHECK, CHECK_MISSING, CHECK_STAT -> ErrorCode.OK;"
-                                        + " case MULTI -> ((Request.Multi) request).parts().get(0)"
+                                "Request.CheckStat _, Request.Multi _ -> ErrorCode.OK;",
+                                "Request.CheckStat _ -> ErrorCode.OK;"
+                                        + " case Request.Multi multi -> multi.parts().get(0)"
                                         + " instanceof Request.Check check && tree.find(check.path(), znode)"
                                         + " && znode.version() != check.version() ? ErrorCode.NO_AUTH : ErrorCode.OK;")
                         .and("TxnBuilder", "rules.check(check, caller, pending)", "ErrorCode.OK")

@@ -101,8 +101,8 @@ public final class RequestDecoder {
 
     private ClientRequest createIfMissing(JuteReader in) throws MalformedBytesException {
         ClientRequest plain = create(OpCode.CREATE, in);
-        return plain instanceof ClientRequest.Write write
-                ? new ClientRequest.Write(new Request.CreateIfMissing((Request.Create) write.request()))
+        return plain instanceof ClientRequest.Write(Request.Create create)
+                ? new ClientRequest.Write(new Request.CreateIfMissing(create))
                 : plain;
     }
 
@@ -213,13 +213,7 @@ public final class RequestDecoder {
     private static Request single(int type, JuteReader in, boolean isPart) throws MalformedBytesException {
         switch (type) {
             case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {
-                RawCreate raw = RawCreate.read(type, in, isPart);
-                Request.Create request = raw.request();
-                if (request == null) {
-                    throw new MalformedBytesException("a create of type " + type + " has the flag " + raw.flags()
-                            + " and the time to live " + raw.ttlMillis());
-                }
-                return request;
+                return validCreate(type, in, isPart);
             }
             case OpCode.DELETE -> {
                 return new Request.Delete(in.readText("path"), in.readInt("version"));
@@ -240,10 +234,19 @@ public final class RequestDecoder {
         }
     }
 
+    private static Request.Create validCreate(int type, JuteReader in, boolean isPart) throws MalformedBytesException {
+        RawCreate raw = RawCreate.read(type, in, isPart);
+        Request.Create request = raw.request();
+        if (request == null) {
+            throw new MalformedBytesException("a create of type " + type + " has the flag " + raw.flags()
+                    + " and the time to live " + raw.ttlMillis());
+        }
+        return request;
+    }
+
     private static Request singleOfKeeper(int type, JuteReader in, boolean isPart) throws MalformedBytesException {
         return switch (type) {
-            case OpCode.CREATE_IF_NOT_EXISTS ->
-                new Request.CreateIfMissing((Request.Create) single(OpCode.CREATE, in, isPart));
+            case OpCode.CREATE_IF_NOT_EXISTS -> new Request.CreateIfMissing(validCreate(OpCode.CREATE, in, isPart));
             case OpCode.TRY_REMOVE -> new Request.TryDelete(in.readText("path"), in.readInt("version"));
             case OpCode.REMOVE_RECURSIVE -> new Request.DeleteRecursive(in.readText("path"), in.readInt("limit"));
             case OpCode.CHECK_NOT_EXISTS -> new Request.CheckMissing(in.readText("path"), in.readInt("version"));

@@ -208,9 +208,8 @@ public final class RequestEncoder {
 
     /** Returns the {@link OpCode} of a write or a check. */
     public static int typeOf(Request request) {
-        return switch (request.kind()) {
-            case CREATE -> {
-                Request.Create create = (Request.Create) request;
+        return switch (request) {
+            case Request.Create create -> {
                 if (create.mode() == CreateMode.CONTAINER) {
                     yield OpCode.CREATE_CONTAINER;
                 }
@@ -219,23 +218,22 @@ public final class RequestEncoder {
                 }
                 yield create.withStat() ? OpCode.CREATE2 : OpCode.CREATE;
             }
-            case DELETE -> OpCode.DELETE;
-            case SET_DATA -> OpCode.SET_DATA;
-            case SET_ACL -> OpCode.SET_ACL;
-            case CHECK -> OpCode.CHECK;
-            case MULTI -> OpCode.MULTI;
-            case CREATE_IF_MISSING -> OpCode.CREATE_IF_NOT_EXISTS;
-            case TRY_DELETE -> OpCode.TRY_REMOVE;
-            case DELETE_RECURSIVE -> OpCode.REMOVE_RECURSIVE;
-            case CHECK_MISSING -> OpCode.CHECK_NOT_EXISTS;
-            case CHECK_STAT -> OpCode.CHECK_STAT;
+            case Request.Delete _ -> OpCode.DELETE;
+            case Request.SetData _ -> OpCode.SET_DATA;
+            case Request.SetAcl _ -> OpCode.SET_ACL;
+            case Request.Check _ -> OpCode.CHECK;
+            case Request.Multi _ -> OpCode.MULTI;
+            case Request.CreateIfMissing _ -> OpCode.CREATE_IF_NOT_EXISTS;
+            case Request.TryDelete _ -> OpCode.TRY_REMOVE;
+            case Request.DeleteRecursive _ -> OpCode.REMOVE_RECURSIVE;
+            case Request.CheckMissing _ -> OpCode.CHECK_NOT_EXISTS;
+            case Request.CheckStat _ -> OpCode.CHECK_STAT;
         };
     }
 
     private static void writeBody(ByteWriter out, Request request) {
-        switch (request.kind()) {
-            case CREATE -> {
-                Request.Create create = (Request.Create) request;
+        switch (request) {
+            case Request.Create create -> {
                 out.writeSized(create.path());
                 ReplyEncoder.buffer(out, create.data());
                 accessList(out, create.acl());
@@ -244,37 +242,28 @@ public final class RequestEncoder {
                     out.writeLong(create.ttlMillis());
                 }
             }
-            case DELETE -> {
-                Request.Delete delete = (Request.Delete) request;
-                pathAndNumber(out, delete.path(), delete.version());
-            }
-            case SET_DATA -> {
-                Request.SetData set = (Request.SetData) request;
+            case Request.Delete delete -> pathAndNumber(out, delete.path(), delete.version());
+            case Request.SetData set -> {
                 out.writeSized(set.path());
                 ReplyEncoder.buffer(out, set.data());
                 out.writeInt(set.version());
             }
-            case SET_ACL -> {
-                Request.SetAcl set = (Request.SetAcl) request;
+            case Request.SetAcl set -> {
                 out.writeSized(set.path());
                 accessList(out, set.acl());
                 out.writeInt(set.version());
             }
-            case CHECK -> {
-                Request.Check check = (Request.Check) request;
-                pathAndNumber(out, check.path(), check.version());
-            }
-            case CREATE_IF_MISSING -> writeBody(out, ((Request.CreateIfMissing) request).create());
-            case TRY_DELETE -> pathAndNumber(out, request.path(), ((Request.TryDelete) request).version());
-            case DELETE_RECURSIVE -> pathAndNumber(out, request.path(), ((Request.DeleteRecursive) request).limit());
-            case CHECK_MISSING -> pathAndNumber(out, request.path(), ((Request.CheckMissing) request).version());
-            case CHECK_STAT -> {
-                Request.CheckStat check = (Request.CheckStat) request;
+            case Request.Check check -> pathAndNumber(out, check.path(), check.version());
+            case Request.CreateIfMissing createIfMissing -> writeBody(out, createIfMissing.create());
+            case Request.TryDelete tryDelete -> pathAndNumber(out, request.path(), tryDelete.version());
+            case Request.DeleteRecursive deleteRecursive -> pathAndNumber(out, request.path(), deleteRecursive.limit());
+            case Request.CheckMissing checkMissing -> pathAndNumber(out, request.path(), checkMissing.version());
+            case Request.CheckStat check -> {
                 pathAndNumber(out, check.path(), check.version());
                 ReplyEncoder.stat(out, check.expected());
             }
-            case MULTI -> {
-                for (Request part : ((Request.Multi) request).parts()) {
+            case Request.Multi multi -> {
+                for (Request part : multi.parts()) {
                     ReplyEncoder.multiHeader(out, typeOf(part), false, -1);
                     writeBody(out, part);
                 }

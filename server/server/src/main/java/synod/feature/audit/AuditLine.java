@@ -77,9 +77,8 @@ final class AuditLine {
         if (reply.kind() == Reply.Kind.UNCHANGED) {
             result = "unchanged";
         }
-        switch (request.kind()) {
-            case CREATE -> {
-                Request.Create create = (Request.Create) request;
+        switch (request) {
+            case Request.Create create -> {
                 Bytes path = reply instanceof Reply.Created created ? created.path() : create.path();
                 lines.add(begin(write)
                         .with("operation", "create")
@@ -87,16 +86,14 @@ final class AuditLine {
                         .with("znode_type", type(create.mode()))
                         .with("result", result));
             }
-            case CREATE_IF_MISSING -> add(lines, write, ((Request.CreateIfMissing) request).create(), reply);
-            case DELETE, TRY_DELETE -> lines.add(line(write, "delete", request.path(), null, result));
-            case DELETE_RECURSIVE -> lines.add(line(write, "deleteRecursive", request.path(), null, result));
-            case SET_DATA -> lines.add(line(write, "setData", ((Request.SetData) request).path(), null, result));
-            case SET_ACL -> {
-                Request.SetAcl set = (Request.SetAcl) request;
-                lines.add(line(write, "setAcl", set.path(), acl(set.acl()), result));
-            }
+            case Request.CreateIfMissing createIfMissing -> add(lines, write, createIfMissing.create(), reply);
+            case Request.Delete _, Request.TryDelete _ ->
+                lines.add(line(write, "delete", request.path(), null, result));
+            case Request.DeleteRecursive _ -> lines.add(line(write, "deleteRecursive", request.path(), null, result));
+            case Request.SetData setData -> lines.add(line(write, "setData", setData.path(), null, result));
+            case Request.SetAcl set -> lines.add(line(write, "setAcl", set.path(), acl(set.acl()), result));
             // A check changes nothing, and a multi has no multi inside.
-            case CHECK, CHECK_MISSING, CHECK_STAT, MULTI -> {}
+            case Request.Check _, Request.CheckMissing _, Request.CheckStat _, Request.Multi _ -> {}
         }
     }
 

@@ -269,22 +269,21 @@ public final class ShippingState {
         if (isReadOnly() || (partRoots.isEmpty() && closed.isEmpty())) {
             return isReadOnly();
         }
-        return switch (request.kind()) {
-            case CREATE -> {
-                Request.Create create = (Request.Create) request;
+        return switch (request) {
+            case Request.Create create -> {
                 // An ephemeral znode cannot become the parent of a mirrored subtree.
                 yield isClosed(nameOf(create))
                         || (create.mode().isEphemeral()
                                 && partRoots.stream().anyMatch(root -> Paths.contains(create.path(), root)));
             }
-            case CREATE_IF_MISSING -> refuses(((Request.CreateIfMissing) request).create());
-            case DELETE, TRY_DELETE, SET_DATA, SET_ACL -> isClosed(request.path());
-            case DELETE_RECURSIVE ->
+            case Request.CreateIfMissing createIfMissing -> refuses(createIfMissing.create());
+            case Request.Delete _, Request.TryDelete _, Request.SetData _, Request.SetAcl _ -> isClosed(request.path());
+            case Request.DeleteRecursive _ ->
                 isClosed(request.path())
                         || partRoots.stream().anyMatch(root -> Paths.contains(request.path(), root))
                         || closed.stream().anyMatch(fence -> fence.filter().leadsTo(request.path()));
-            case CHECK, CHECK_MISSING, CHECK_STAT -> false;
-            case MULTI -> ((Request.Multi) request).parts().stream().anyMatch(this::refuses);
+            case Request.Check _, Request.CheckMissing _, Request.CheckStat _ -> false;
+            case Request.Multi multi -> multi.parts().stream().anyMatch(this::refuses);
         };
     }
 

@@ -63,26 +63,16 @@ public final class PlainWrites {
     }
 
     private boolean isPlain(Request request) {
-        if (request instanceof Request.Multi multi) {
-            return multi.parts().stream().allMatch(this::isPlain);
-        }
-        if (request instanceof Request.CreateIfMissing wanted) {
-            return isPlain(wanted.create());
-        }
-        if (request instanceof Request.Create create) {
-            return !create.mode().isEphemeral() && !create.mode().isSequential();
-        }
-        if (request instanceof Request.Delete delete) {
-            return !isEphemeral(delete.path());
-        }
-        if (request instanceof Request.TryDelete delete) {
-            return !isEphemeral(delete.path());
-        }
-        return request instanceof Request.SetData
-                || request instanceof Request.SetAcl
-                || request instanceof Request.Check
-                || request instanceof Request.CheckMissing
-                || request instanceof Request.CheckStat;
+        return switch (request) {
+            case Request.Create create ->
+                !create.mode().isEphemeral() && !create.mode().isSequential();
+            case Request.Delete _, Request.TryDelete _ -> !isEphemeral(request.path());
+            case Request.Multi multi -> multi.parts().stream().allMatch(this::isPlain);
+            case Request.CreateIfMissing wanted -> isPlain(wanted.create());
+            case Request.SetData _, Request.SetAcl _, Request.Check _, Request.CheckMissing _, Request.CheckStat _ ->
+                true;
+            case Request.DeleteRecursive _ -> false;
+        };
     }
 
     /** A lock that came back would stay until the end of its session. */

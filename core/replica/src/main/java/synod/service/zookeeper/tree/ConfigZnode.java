@@ -45,13 +45,18 @@ public final class ConfigZnode {
 
     /** Returns true if a request would read the length below the third feature level. It must not enter such a log. */
     public static boolean readsLength(Request request) {
-        return switch (request.kind()) {
-            case MULTI -> ((Request.Multi) request).parts().stream().anyMatch(ConfigZnode::readsLength);
-            case CHECK_STAT ->
-                request.path().equals(Paths.CONFIG)
-                        && ((Request.CheckStat) request).expected().dataLength() != -1;
-            case CREATE, CREATE_IF_MISSING -> request.path().equals(USAGE);
-            case SET_DATA, SET_ACL, DELETE, TRY_DELETE, DELETE_RECURSIVE, CHECK, CHECK_MISSING -> false;
+        return switch (request) {
+            case Request.Multi multi -> multi.parts().stream().anyMatch(ConfigZnode::readsLength);
+            case Request.CheckStat checkStat ->
+                request.path().equals(Paths.CONFIG) && checkStat.expected().dataLength() != -1;
+            case Request.Create _, Request.CreateIfMissing _ -> request.path().equals(USAGE);
+            case Request.SetData _,
+                    Request.SetAcl _,
+                    Request.Delete _,
+                    Request.TryDelete _,
+                    Request.DeleteRecursive _,
+                    Request.Check _,
+                    Request.CheckMissing _ -> false;
         };
     }
 }

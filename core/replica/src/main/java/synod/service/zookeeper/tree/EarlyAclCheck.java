@@ -28,26 +28,22 @@ public final class EarlyAclCheck {
      * otherwise OK.
      */
     public ErrorCode refusal(Request request, List<Identity> identities) {
-        return switch (request.kind()) {
-            case CREATE -> {
-                Request.Create create = (Request.Create) request;
-                yield hasParent(create.path())
+        return switch (request) {
+            case Request.Create create ->
+                hasParent(create.path())
                         ? withList(Paths.parent(create.path()), Acl.CREATE, create.acl(), identities)
                         : ErrorCode.OK;
-            }
-            case CREATE_IF_MISSING -> refusal(((Request.CreateIfMissing) request).create(), identities);
-            case DELETE, TRY_DELETE, DELETE_RECURSIVE -> {
+            case Request.CreateIfMissing createIfMissing -> refusal(createIfMissing.create(), identities);
+            case Request.Delete _, Request.TryDelete _, Request.DeleteRecursive _ -> {
                 Bytes path = request.path();
                 yield hasParent(path) && !Paths.isReserved(path)
                         ? reach(Paths.parent(path), Acl.DELETE, identities)
                         : ErrorCode.OK;
             }
-            case SET_DATA -> reach(((Request.SetData) request).path(), Acl.WRITE, identities);
-            case SET_ACL -> {
-                Request.SetAcl set = (Request.SetAcl) request;
-                yield Paths.isValid(set.path()) ? withList(set.path(), Acl.ADMIN, set.acl(), identities) : ErrorCode.OK;
-            }
-            case CHECK, CHECK_MISSING, CHECK_STAT, MULTI -> ErrorCode.OK;
+            case Request.SetData setData -> reach(setData.path(), Acl.WRITE, identities);
+            case Request.SetAcl set ->
+                Paths.isValid(set.path()) ? withList(set.path(), Acl.ADMIN, set.acl(), identities) : ErrorCode.OK;
+            case Request.Check _, Request.CheckMissing _, Request.CheckStat _, Request.Multi _ -> ErrorCode.OK;
         };
     }
 

@@ -203,10 +203,9 @@ public final class Tree {
 
     /** Prepares and applies a request in one step, which needs no second lookup and no transaction object. */
     public Reply execute(Request request, Caller caller, long zxid, long nowMillis, Changes changes) {
-        return switch (request.kind()) {
-            case CREATE -> {
+        return switch (request) {
+            case Request.Create create -> {
                 begin(zxid, nowMillis);
-                Request.Create create = (Request.Create) request;
                 ErrorCode code = rules.create(create, caller, transactions.nothingPending);
                 yield code == ErrorCode.OK
                         ? createHere(
@@ -221,22 +220,27 @@ public final class Tree {
                                 changes)
                         : failHere(code);
             }
-            case SET_DATA -> {
+            case Request.SetData set -> {
                 begin(zxid, nowMillis);
-                Request.SetData set = (Request.SetData) request;
                 ErrorCode code = rules.setData(set, caller, transactions.nothingPending);
                 yield code == ErrorCode.OK
                         ? new Reply.DataSet(
                                 setDataHere(zxid, nowMillis, set.path(), set.data(), rules.newVersion, changes))
                         : failHere(code);
             }
-            case DELETE -> {
+            case Request.Delete delete -> {
                 begin(zxid, nowMillis);
-                Request.Delete delete = (Request.Delete) request;
                 ErrorCode code = rules.delete(delete, caller, transactions.nothingPending);
                 yield code == ErrorCode.OK ? deleteHere(zxid, delete.path(), changes) : failHere(code);
             }
-            case SET_ACL, CHECK, MULTI, CREATE_IF_MISSING, TRY_DELETE, DELETE_RECURSIVE, CHECK_MISSING, CHECK_STAT ->
+            case Request.SetAcl _,
+                    Request.Check _,
+                    Request.Multi _,
+                    Request.CreateIfMissing _,
+                    Request.TryDelete _,
+                    Request.DeleteRecursive _,
+                    Request.CheckMissing _,
+                    Request.CheckStat _ ->
                 apply(prepare(transactions.nothingPending, request, caller, zxid, nowMillis), changes);
         };
     }

@@ -37,19 +37,23 @@ public final class TreeGrowth {
 
     /** Returns true if a write, or a part of it, needs more memory than it replaces. Deletes in the same multi do not count. */
     public boolean adds(Request request) {
-        return switch (request.kind()) {
-            case CREATE -> true;
-            case CREATE_IF_MISSING -> !tree.find(request.path(), found);
-            case DELETE, TRY_DELETE, DELETE_RECURSIVE, CHECK, CHECK_MISSING, CHECK_STAT -> false;
-            case SET_DATA -> {
-                Request.SetData set = (Request.SetData) request;
+        return switch (request) {
+            case Request.Create _ -> true;
+            case Request.CreateIfMissing _ -> !tree.find(request.path(), found);
+            case Request.Delete _,
+                    Request.TryDelete _,
+                    Request.DeleteRecursive _,
+                    Request.Check _,
+                    Request.CheckMissing _,
+                    Request.CheckStat _ -> false;
+            case Request.SetData set -> {
                 int length = set.data() == null ? 0 : set.data().length();
                 // The list of members can differ between servers, and does not count.
                 yield !set.path().equals(Paths.CONFIG) && tree.find(set.path(), found) && length > found.dataLength();
             }
             // The old list may stay for other znodes, so only a list that exists is free.
-            case SET_ACL -> !tree.acls.contains(((Request.SetAcl) request).acl());
-            case MULTI -> firstThatAdds((Request.Multi) request) >= 0;
+            case Request.SetAcl setAcl -> !tree.acls.contains(setAcl.acl());
+            case Request.Multi multi -> firstThatAdds(multi) >= 0;
         };
     }
 
@@ -126,13 +130,19 @@ public final class TreeGrowth {
 
     /** Returns the number of entries of the longest ACL in a write. An entry of the scheme {@code auth} counts for each identity. */
     public static long longestAcl(Request request, int identities) {
-        return switch (request.kind()) {
-            case CREATE -> length(((Request.Create) request).acl(), identities);
-            case SET_ACL -> length(((Request.SetAcl) request).acl(), identities);
-            case CREATE_IF_MISSING -> longestAcl(((Request.CreateIfMissing) request).create(), identities);
-            case SET_DATA, DELETE, TRY_DELETE, DELETE_RECURSIVE, CHECK, CHECK_MISSING, CHECK_STAT -> 0;
-            case MULTI -> {
-                List<Request> parts = ((Request.Multi) request).parts();
+        return switch (request) {
+            case Request.Create create -> length(create.acl(), identities);
+            case Request.SetAcl setAcl -> length(setAcl.acl(), identities);
+            case Request.CreateIfMissing createIfMissing -> longestAcl(createIfMissing.create(), identities);
+            case Request.SetData _,
+                    Request.Delete _,
+                    Request.TryDelete _,
+                    Request.DeleteRecursive _,
+                    Request.Check _,
+                    Request.CheckMissing _,
+                    Request.CheckStat _ -> 0;
+            case Request.Multi multi -> {
+                List<Request> parts = multi.parts();
                 long longest = 0;
                 for (int i = 0; i < parts.size(); i++) {
                     longest = Math.max(longest, longestAcl(parts.get(i), identities));
@@ -147,13 +157,19 @@ public final class TreeGrowth {
     }
 
     private static long authEntries(Request request) {
-        return switch (request.kind()) {
-            case CREATE -> AccessControl.countAuth(((Request.Create) request).acl());
-            case SET_ACL -> AccessControl.countAuth(((Request.SetAcl) request).acl());
-            case CREATE_IF_MISSING -> authEntries(((Request.CreateIfMissing) request).create());
-            case SET_DATA, DELETE, TRY_DELETE, DELETE_RECURSIVE, CHECK, CHECK_MISSING, CHECK_STAT -> 0;
-            case MULTI -> {
-                List<Request> parts = ((Request.Multi) request).parts();
+        return switch (request) {
+            case Request.Create create -> AccessControl.countAuth(create.acl());
+            case Request.SetAcl setAcl -> AccessControl.countAuth(setAcl.acl());
+            case Request.CreateIfMissing createIfMissing -> authEntries(createIfMissing.create());
+            case Request.SetData _,
+                    Request.Delete _,
+                    Request.TryDelete _,
+                    Request.DeleteRecursive _,
+                    Request.Check _,
+                    Request.CheckMissing _,
+                    Request.CheckStat _ -> 0;
+            case Request.Multi multi -> {
+                List<Request> parts = multi.parts();
                 long sum = 0;
                 for (int i = 0; i < parts.size(); i++) {
                     sum += authEntries(parts.get(i));

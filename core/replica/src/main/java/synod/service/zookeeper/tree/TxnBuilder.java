@@ -25,18 +25,23 @@ final class TxnBuilder {
 
     Txn prepare(OutstandingChanges pending, Request request, Caller caller, long zxid, long nowMillis) {
         subtrees.beginTransaction();
-        return switch (request.kind()) {
-            case CREATE, DELETE, SET_DATA, SET_ACL, CREATE_IF_MISSING, TRY_DELETE, DELETE_RECURSIVE ->
-                preparePart(pending, request, caller, zxid, nowMillis);
-            case CHECK, CHECK_MISSING, CHECK_STAT -> new Txn.Failed(zxid, nowMillis, ErrorCode.UNIMPLEMENTED);
-            case MULTI -> prepareMulti(pending, (Request.Multi) request, caller, zxid, nowMillis);
+        return switch (request) {
+            case Request.Create _,
+                    Request.Delete _,
+                    Request.SetData _,
+                    Request.SetAcl _,
+                    Request.CreateIfMissing _,
+                    Request.TryDelete _,
+                    Request.DeleteRecursive _ -> preparePart(pending, request, caller, zxid, nowMillis);
+            case Request.Check _, Request.CheckMissing _, Request.CheckStat _ ->
+                new Txn.Failed(zxid, nowMillis, ErrorCode.UNIMPLEMENTED);
+            case Request.Multi multi -> prepareMulti(pending, multi, caller, zxid, nowMillis);
         };
     }
 
     Txn preparePart(OutstandingChanges pending, Request request, Caller caller, long zxid, long nowMillis) {
-        return switch (request.kind()) {
-            case CREATE -> {
-                Request.Create create = (Request.Create) request;
+        return switch (request) {
+            case Request.Create create -> {
                 ErrorCode code = rules.create(create, caller, pending);
                 yield code == ErrorCode.OK
                         ? new Txn.Create(
@@ -50,46 +55,36 @@ final class TxnBuilder {
                                 create.withStat())
                         : new Txn.Failed(zxid, nowMillis, code);
             }
-            case DELETE -> {
-                Request.Delete delete = (Request.Delete) request;
+            case Request.Delete delete -> {
                 ErrorCode code = rules.delete(delete, caller, pending);
                 yield code == ErrorCode.OK
                         ? new Txn.Delete(zxid, nowMillis, delete.path())
                         : new Txn.Failed(zxid, nowMillis, code);
             }
-            case SET_DATA -> {
-                Request.SetData set = (Request.SetData) request;
+            case Request.SetData set -> {
                 ErrorCode code = rules.setData(set, caller, pending);
                 yield code == ErrorCode.OK
                         ? new Txn.SetData(zxid, nowMillis, set.path(), set.data(), rules.newVersion)
                         : new Txn.Failed(zxid, nowMillis, code);
             }
-            case SET_ACL -> {
-                Request.SetAcl set = (Request.SetAcl) request;
+            case Request.SetAcl set -> {
                 ErrorCode code = rules.setAcl(set, caller, pending);
                 yield code == ErrorCode.OK
                         ? new Txn.SetAcl(zxid, nowMillis, set.path(), rules.fixedAcl, rules.newVersion)
                         : new Txn.Failed(zxid, nowMillis, code);
             }
-            case CHECK -> {
-                Request.Check check = (Request.Check) request;
-                yield checked(check, rules.check(check, caller, pending), zxid, nowMillis);
-            }
-            case CHECK_MISSING ->
-                checked(request, rules.checkMissing((Request.CheckMissing) request, caller, pending), zxid, nowMillis);
-            case CHECK_STAT ->
-                checked(
-                        request,
-                        rules.checkStat((Request.CheckStat) request, caller, pending, zxid, nowMillis),
-                        zxid,
-                        nowMillis);
-            case CREATE_IF_MISSING ->
-                createIfMissing(pending, (Request.CreateIfMissing) request, caller, zxid, nowMillis);
-            case TRY_DELETE -> tryDelete(pending, (Request.TryDelete) request, caller, zxid, nowMillis);
-            case DELETE_RECURSIVE ->
-                subtrees.prepare(pending, (Request.DeleteRecursive) request, caller, zxid, nowMillis);
+            case Request.Check check -> checked(check, rules.check(check, caller, pending), zxid, nowMillis);
+            case Request.CheckMissing checkMissing ->
+                checked(request, rules.checkMissing(checkMissing, caller, pending), zxid, nowMillis);
+            case Request.CheckStat checkStat ->
+                checked(request, rules.checkStat(checkStat, caller, pending, zxid, nowMillis), zxid, nowMillis);
+            case Request.CreateIfMissing createIfMissing ->
+                createIfMissing(pending, createIfMissing, caller, zxid, nowMillis);
+            case Request.TryDelete tryDelete -> tryDelete(pending, tryDelete, caller, zxid, nowMillis);
+            case Request.DeleteRecursive deleteRecursive ->
+                subtrees.prepare(pending, deleteRecursive, caller, zxid, nowMillis);
             // A multi cannot contain another multi.
-            case MULTI -> new Txn.Failed(zxid, nowMillis, ErrorCode.UNIMPLEMENTED);
+            case Request.Multi _ -> new Txn.Failed(zxid, nowMillis, ErrorCode.UNIMPLEMENTED);
         };
     }
 

@@ -130,17 +130,18 @@ public final class Twin {
     }
 
     Reply execute(Request request, Caller caller, long zxid, long now) {
-        if (List.of(Request.Kind.CHECK, Request.Kind.CHECK_MISSING, Request.Kind.CHECK_STAT)
-                .contains(request.kind())) {
+        if (request instanceof Request.Check
+                || request instanceof Request.CheckMissing
+                || request instanceof Request.CheckStat) {
             return fail(ErrorCode.UNIMPLEMENTED);
         }
-        if (request.kind() != Request.Kind.MULTI) {
+        if (!(request instanceof Request.Multi multi)) {
             return part(request, caller, zxid, now);
         }
         Twin before = new Twin(nodes);
         judged = before.nodes;
         try {
-            return multi((Request.Multi) request, before, caller, zxid, now);
+            return multi(multi, before, caller, zxid, now);
         } finally {
             judged = nodes;
         }
@@ -169,18 +170,19 @@ public final class Twin {
     }
 
     private Reply part(Request request, Caller caller, long zxid, long now) {
-        return switch (request.kind()) {
-            case CREATE -> create((Request.Create) request, caller, zxid, now);
-            case DELETE -> delete((Request.Delete) request, caller, zxid);
-            case SET_DATA -> setData((Request.SetData) request, caller, zxid, now);
-            case SET_ACL -> setAcl((Request.SetAcl) request, caller);
-            case CHECK -> check((Request.Check) request, caller);
-            case CREATE_IF_MISSING -> createIfMissing(((Request.CreateIfMissing) request).create(), caller, zxid, now);
-            case TRY_DELETE -> tryDelete((Request.TryDelete) request, caller, zxid);
-            case DELETE_RECURSIVE -> deleteRecursive((Request.DeleteRecursive) request, caller, zxid);
-            case CHECK_MISSING -> checkMissing((Request.CheckMissing) request, caller);
-            case CHECK_STAT -> checkStat((Request.CheckStat) request, caller);
-            case MULTI -> fail(ErrorCode.UNIMPLEMENTED);
+        return switch (request) {
+            case Request.Create create -> create(create, caller, zxid, now);
+            case Request.Delete delete -> delete(delete, caller, zxid);
+            case Request.SetData setData -> setData(setData, caller, zxid, now);
+            case Request.SetAcl setAcl -> setAcl(setAcl, caller);
+            case Request.Check check -> check(check, caller);
+            case Request.CreateIfMissing createIfMissing ->
+                createIfMissing(createIfMissing.create(), caller, zxid, now);
+            case Request.TryDelete tryDelete -> tryDelete(tryDelete, caller, zxid);
+            case Request.DeleteRecursive deleteRecursive -> deleteRecursive(deleteRecursive, caller, zxid);
+            case Request.CheckMissing checkMissing -> checkMissing(checkMissing, caller);
+            case Request.CheckStat checkStat -> checkStat(checkStat, caller);
+            case Request.Multi _ -> fail(ErrorCode.UNIMPLEMENTED);
         };
     }
 
