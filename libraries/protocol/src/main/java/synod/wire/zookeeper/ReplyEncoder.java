@@ -338,13 +338,13 @@ public final class ReplyEncoder {
      * because clients know no other type with a Stat.
      */
     private static int typeOf(Reply result) {
-        return switch (result.kind()) {
-            case CREATED -> ((Reply.Created) result).stat() == null ? OpCode.CREATE : OpCode.CREATE2;
-            case DATA_SET -> OpCode.SET_DATA;
-            case DELETED -> OpCode.DELETE;
-            case CHECKED -> OpCode.CHECK;
-            case UNCHANGED -> typeOf(((Reply.Unchanged) result).shown());
-            case ACL_SET, SESSION_CLOSED, CONFIGURED, FAILED, MULTI ->
+        return switch (result) {
+            case Reply.Created created -> created.stat() == null ? OpCode.CREATE : OpCode.CREATE2;
+            case Reply.DataSet _ -> OpCode.SET_DATA;
+            case Reply.Deleted _ -> OpCode.DELETE;
+            case Reply.Checked _ -> OpCode.CHECK;
+            case Reply.Unchanged unchanged -> typeOf(unchanged.shown());
+            case Reply.AclSet _, Reply.SessionClosed _, Reply.Configured _, Reply.Failed _, Reply.Multi _ ->
                 throw new IllegalArgumentException(result + " is no result of a multi");
         };
     }
@@ -363,21 +363,21 @@ public final class ReplyEncoder {
 
     /** Writes the record after the header of a successful write. Some replies have none. */
     private static void body(ByteWriter out, Reply reply) {
-        switch (reply.kind()) {
-            case CREATED -> {
-                Reply.Created created = (Reply.Created) reply;
+        switch (reply) {
+            case Reply.Created created -> {
                 out.writeSized(created.path());
                 if (created.stat() != null) {
                     stat(out, created.stat());
                 }
             }
-            case UNCHANGED -> body(out, ((Reply.Unchanged) reply).shown());
-            case DATA_SET -> stat(out, ((Reply.DataSet) reply).stat());
-            case ACL_SET -> stat(out, ((Reply.AclSet) reply).stat());
-            case DELETED, CHECKED, SESSION_CLOSED, CONFIGURED -> {
+            case Reply.Unchanged unchanged -> body(out, unchanged.shown());
+            case Reply.DataSet dataSet -> stat(out, dataSet.stat());
+            case Reply.AclSet aclSet -> stat(out, aclSet.stat());
+            case Reply.Deleted _, Reply.Checked _, Reply.SessionClosed _, Reply.Configured _ -> {
                 // These replies have no record.
             }
-            case FAILED, MULTI -> throw new IllegalArgumentException(reply + " has a layout of its own");
+            case Reply.Failed _, Reply.Multi _ ->
+                throw new IllegalArgumentException(reply + " has a layout of its own");
         }
     }
 

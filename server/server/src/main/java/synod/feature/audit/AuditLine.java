@@ -62,7 +62,7 @@ final class AuditLine {
     }
 
     private static boolean isFailed(Reply.Multi results) {
-        return results.results().stream().anyMatch(result -> result.kind() == Reply.Kind.FAILED);
+        return results.results().stream().anyMatch(result -> result instanceof Reply.Failed);
     }
 
     private static AuditLine begin(ClientNote.Audited write) {
@@ -73,8 +73,8 @@ final class AuditLine {
     }
 
     private static void add(List<AuditLine> lines, ClientNote.Audited write, Request request, Reply reply) {
-        String result = reply.kind() == Reply.Kind.FAILED ? "failure" : "success";
-        if (reply.kind() == Reply.Kind.UNCHANGED) {
+        String result = reply instanceof Reply.Failed ? "failure" : "success";
+        if (reply instanceof Reply.Unchanged) {
             result = "unchanged";
         }
         switch (request) {
