@@ -16,27 +16,6 @@ public sealed interface Txn {
     /** Returns the time in milliseconds since 1970. */
     long timeMillis();
 
-    /** Returns the kind of this transaction. */
-    Kind kind();
-
-    /**
-     * Kinds of transactions. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs work.
-     */
-    enum Kind {
-        CREATE,
-        DELETE,
-        SET_DATA,
-        SET_ACL,
-        CHECK,
-        MULTI,
-        CLOSE_SESSION,
-        CONFIGURE,
-        FAILED,
-        MULTI_FAILED,
-        DELETE_SUBTREE,
-        UNCHANGED
-    }
-
     /**
      * Creates a znode.
      *
@@ -53,20 +32,10 @@ public sealed interface Txn {
             long lifetime,
             int parentCreates,
             boolean withStat)
-            implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.CREATE;
-        }
-    }
+            implements Txn {}
 
     /** Deletes a znode that has no children. */
-    record Delete(long zxid, long timeMillis, Bytes path) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.DELETE;
-        }
-    }
+    record Delete(long zxid, long timeMillis, Bytes path) implements Txn {}
 
     /** Replaces the data. {@code version} is the new version. */
     record SetData(
@@ -74,87 +43,37 @@ public sealed interface Txn {
             long timeMillis,
             Bytes path,
             @Nullable Bytes data,
-            int version) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.SET_DATA;
-        }
-    }
+            int version) implements Txn {}
 
     /** Replaces the access list. {@code aversion} is its new version. */
-    record SetAcl(long zxid, long timeMillis, Bytes path, List<Acl> acl, int aversion) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.SET_ACL;
-        }
-    }
+    record SetAcl(long zxid, long timeMillis, Bytes path, List<Acl> acl, int aversion) implements Txn {}
 
     /** Records that a version matched. Changes nothing. Only inside {@link Multi}. */
-    record Check(long zxid, long timeMillis, Bytes path) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.CHECK;
-        }
-    }
+    record Check(long zxid, long timeMillis, Bytes path) implements Txn {}
 
     /** Deletes the znodes of a subtree in this order, children before their parent. ZAB has no such transaction. */
-    record DeleteSubtree(long zxid, long timeMillis, List<Bytes> paths) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.DELETE_SUBTREE;
-        }
-    }
+    record DeleteSubtree(long zxid, long timeMillis, List<Bytes> paths) implements Txn {}
 
     /** Records a request that had nothing to do, see {@link Reply.Unchanged}. ZAB has no such transaction. */
-    record Unchanged(long zxid, long timeMillis, Reply shown) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.UNCHANGED;
-        }
-    }
+    record Unchanged(long zxid, long timeMillis, Reply shown) implements Txn {}
 
     /** Applies all parts in order. Each part has the zxid and the time of the whole. */
-    record Multi(long zxid, long timeMillis, List<Txn> parts) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.MULTI;
-        }
-    }
+    record Multi(long zxid, long timeMillis, List<Txn> parts) implements Txn {}
 
     /** Ends a session and deletes its ephemerals, in this order. */
-    record CloseSession(long zxid, long timeMillis, long session, List<Bytes> paths) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.CLOSE_SESSION;
-        }
-    }
+    record CloseSession(long zxid, long timeMillis, long session, List<Bytes> paths) implements Txn {}
 
     /** Writes the members of the ensemble to {@code /zookeeper/config}, with version -1. */
-    record Configure(long zxid, long timeMillis, Bytes data) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.CONFIGURE;
-        }
-    }
+    record Configure(long zxid, long timeMillis, Bytes data) implements Txn {}
 
     /** Records a refused request. Only the zxid changes. */
-    record Failed(long zxid, long timeMillis, ErrorCode code) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.FAILED;
-        }
-    }
+    record Failed(long zxid, long timeMillis, ErrorCode code) implements Txn {}
 
     /**
      * Records a refused multi. The part at {@code index} of {@code count} failed with {@code code}. Only the zxid
      * changes.
      */
-    record MultiFailed(long zxid, long timeMillis, int index, int count, ErrorCode code) implements Txn {
-        @Override
-        public Kind kind() {
-            return Kind.MULTI_FAILED;
-        }
-    }
+    record MultiFailed(long zxid, long timeMillis, int index, int count, ErrorCode code) implements Txn {}
 
     /**
      * Returns the transaction for a request that is refused without further checks, for example because its session has

@@ -272,7 +272,7 @@ final class RequestResolver {
         @Nullable Txn change = transaction.change();
         if (change == null) {
             beginning.remove(transaction.session());
-        } else if (change.kind() == Txn.Kind.CLOSE_SESSION) {
+        } else if (change instanceof Txn.CloseSession) {
             ending.remove(transaction.session());
             owners.remove(transaction.session());
             onEnded(transaction.session());

@@ -171,49 +171,46 @@ public final class TransactionCodec {
             out.writeInt(CREATE_SESSION);
             out.writeInt(transaction.timeoutMillis());
         } else {
-            boolean isFailed = change.kind() == Txn.Kind.FAILED;
-            out.writeInt(isFailed ? OpCode.ERROR : transaction.type());
+            out.writeInt(change instanceof Txn.Failed ? OpCode.ERROR : transaction.type());
             write(out, change);
         }
         return out.toBytes();
     }
 
     private static void write(ByteWriter out, Txn txn) {
-        switch (txn.kind()) {
-            case CREATE -> writeCreate(out, (Txn.Create) txn);
-            case DELETE -> out.writeSized(((Txn.Delete) txn).path());
-            case SET_DATA -> {
-                Txn.SetData set = (Txn.SetData) txn;
+        switch (txn) {
+            case Txn.Create create -> writeCreate(out, create);
+            case Txn.Delete delete -> out.writeSized(delete.path());
+            case Txn.SetData set -> {
                 out.writeSized(set.path());
                 ReplyEncoder.buffer(out, set.data());
                 out.writeInt(set.version());
             }
-            case SET_ACL -> {
-                Txn.SetAcl set = (Txn.SetAcl) txn;
+            case Txn.SetAcl set -> {
                 out.writeSized(set.path());
                 writeAccessList(out, set.acl());
                 out.writeInt(set.aversion());
             }
-            case CHECK -> {
-                out.writeSized(((Txn.Check) txn).path());
+            case Txn.Check check -> {
+                out.writeSized(check.path());
                 out.writeInt(0);
             }
-            case MULTI -> {
-                List<Txn> parts = ((Txn.Multi) txn).parts();
+            case Txn.Multi multi -> {
+                List<Txn> parts = multi.parts();
                 out.writeInt(parts.size());
                 parts.forEach(part -> writePart(out, typeOf(part), part));
             }
-            case CLOSE_SESSION -> writeEphemerals(out, ((Txn.CloseSession) txn).paths());
-            case CONFIGURE -> {
+            case Txn.CloseSession closeSession -> writeEphemerals(out, closeSession.paths());
+            case Txn.Configure configure -> {
                 out.writeSized(synod.tree.Paths.CONFIG);
-                out.writeSized(((Txn.Configure) txn).data());
+                out.writeSized(configure.data());
                 out.writeInt(-1);
             }
-            case FAILED -> out.writeInt(((Txn.Failed) txn).code().code());
-            case DELETE_SUBTREE, UNCHANGED ->
-                throw new IllegalArgumentException("ZAB has no transaction " + txn.kind());
-            case MULTI_FAILED -> {
-                Txn.MultiFailed failed = (Txn.MultiFailed) txn;
+            case Txn.Failed failed -> out.writeInt(failed.code().code());
+            case Txn.DeleteSubtree _, Txn.Unchanged _ ->
+                throw new IllegalArgumentException(
+                        "ZAB has no transaction " + txn.getClass().getSimpleName());
+            case Txn.MultiFailed failed -> {
                 out.writeInt(failed.count());
                 for (int i = 0; i < failed.count(); i++) {
                     ErrorCode other = i < failed.index() ? ErrorCode.OK : ErrorCode.RUNTIME_INCONSISTENCY;
@@ -243,15 +240,21 @@ public final class TransactionCodec {
     }
 
     private static int typeOf(Txn part) {
-        return switch (part.kind()) {
-            case CREATE -> createType((Txn.Create) part);
-            case DELETE -> OpCode.DELETE;
-            case SET_DATA -> OpCode.SET_DATA;
-            case SET_ACL -> OpCode.SET_ACL;
-            case CHECK -> OpCode.CHECK;
-            case FAILED -> OpCode.ERROR;
-            case MULTI, CLOSE_SESSION, CONFIGURE, MULTI_FAILED, DELETE_SUBTREE, UNCHANGED ->
-                throw new IllegalArgumentException("a multi cannot contain " + part.kind());
+        return switch (part) {
+            case Txn.Create create -> createType(create);
+            case Txn.Delete _ -> OpCode.DELETE;
+            case Txn.SetData _ -> OpCode.SET_DATA;
+            case Txn.SetAcl _ -> OpCode.SET_ACL;
+            case Txn.Check _ -> OpCode.CHECK;
+            case Txn.Failed _ -> OpCode.ERROR;
+            case Txn.Multi _,
+                    Txn.CloseSession _,
+                    Txn.Configure _,
+                    Txn.MultiFailed _,
+                    Txn.DeleteSubtree _,
+                    Txn.Unchanged _ ->
+                throw new IllegalArgumentException(
+                        "a multi cannot contain " + part.getClass().getSimpleName());
         };
     }
 

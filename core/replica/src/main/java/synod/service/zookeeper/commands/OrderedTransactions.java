@@ -42,7 +42,7 @@ public final class OrderedTransactions {
             sessions.open(next.session(), next.timeoutMillis(), attachment, next.zxid());
             state.moveTo(next.zxid());
             results.onSessionCreated(next.session(), next.timeoutMillis(), attachment);
-        } else if (change.kind() == Txn.Kind.CLOSE_SESSION) {
+        } else if (change instanceof Txn.CloseSession) {
             sessions.close(next.session(), next.zxid());
             replay.apply(change, changes);
             state.moveTo(next.zxid());

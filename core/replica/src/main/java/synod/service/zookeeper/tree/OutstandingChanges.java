@@ -54,29 +54,25 @@ public final class OutstandingChanges {
 
     /** Adds a transaction that was prepared against this object. */
     public void push(Txn txn) {
-        switch (txn.kind()) {
-            case CREATE -> pushCreate((Txn.Create) txn);
-            case DELETE -> pushDelete(txn.zxid(), ((Txn.Delete) txn).path());
-            case SET_DATA -> {
-                Txn.SetData set = (Txn.SetData) txn;
+        switch (txn) {
+            case Txn.Create create -> pushCreate(create);
+            case Txn.Delete delete -> pushDelete(txn.zxid(), delete.path());
+            case Txn.SetData set ->
                 put(set.zxid(), set.path(), required(set.path()).withData(set.version(), set.data()));
-            }
-            case SET_ACL -> {
-                Txn.SetAcl set = (Txn.SetAcl) txn;
+            case Txn.SetAcl set ->
                 put(set.zxid(), set.path(), required(set.path()).withAcl(set.acl(), set.aversion()));
-            }
-            case MULTI -> ((Txn.Multi) txn).parts().forEach(this::push);
-            case CLOSE_SESSION -> {
-                for (Bytes path : ((Txn.CloseSession) txn).paths()) {
+            case Txn.Multi multi -> multi.parts().forEach(this::push);
+            case Txn.CloseSession closeSession -> {
+                for (Bytes path : closeSession.paths()) {
                     pushDelete(txn.zxid(), path);
                 }
             }
-            case CONFIGURE -> {
-                Bytes data = ((Txn.Configure) txn).data();
+            case Txn.Configure configure -> {
+                Bytes data = configure.data();
                 put(txn.zxid(), Paths.CONFIG, required(Paths.CONFIG).withData(-1, data));
             }
-            case DELETE_SUBTREE -> ((Txn.DeleteSubtree) txn).paths().forEach(path -> pushDelete(txn.zxid(), path));
-            case CHECK, FAILED, MULTI_FAILED, UNCHANGED -> {
+            case Txn.DeleteSubtree deleteSubtree -> deleteSubtree.paths().forEach(path -> pushDelete(txn.zxid(), path));
+            case Txn.Check _, Txn.Failed _, Txn.MultiFailed _, Txn.Unchanged _ -> {
                 // These change no znode.
             }
         }

@@ -60,18 +60,25 @@ public final class QuotaRecount {
 
     /** Counts the subtrees that a transaction is the first to change. It must not be applied yet. */
     public void before(@Nullable Txn txn) {
-        if (txn instanceof Txn.Multi multi) {
-            multi.parts().forEach(this::before);
-        } else if (txn instanceof Txn.Create create) {
-            countAbove(create.path());
-        } else if (txn instanceof Txn.Delete delete) {
-            countAbove(delete.path());
-        } else if (txn instanceof Txn.SetData set) {
-            countAbove(set.path());
-        } else if (txn instanceof Txn.CloseSession close) {
-            close.paths().forEach(this::countAbove);
-            // ZooKeeper 3.5 logs no paths.
-            tree.ephemerals(close.session(), Bytes.EMPTY).forEach(this::countAbove);
+        switch (txn) {
+            case Txn.SetData set -> countAbove(set.path());
+            case Txn.Create create -> countAbove(create.path());
+            case Txn.Delete delete -> countAbove(delete.path());
+            case Txn.Multi multi -> multi.parts().forEach(this::before);
+            case Txn.CloseSession close -> {
+                close.paths().forEach(this::countAbove);
+                // ZooKeeper 3.5 logs no paths.
+                tree.ephemerals(close.session(), Bytes.EMPTY).forEach(this::countAbove);
+            }
+            // These change no usage, or do not occur in ZooKeeper's logs.
+            case Txn.SetAcl _,
+                    Txn.Check _,
+                    Txn.Configure _,
+                    Txn.Failed _,
+                    Txn.MultiFailed _,
+                    Txn.DeleteSubtree _,
+                    Txn.Unchanged _ -> {}
+            case null -> {}
         }
     }
 

@@ -44,20 +44,21 @@ public final class TransactionReplay {
     }
 
     private Reply applyPart(Txn txn, Changes changes) {
-        return switch (txn.kind()) {
-            case CREATE -> create((Txn.Create) txn, changes);
-            case DELETE -> delete((Txn.Delete) txn, changes);
-            case SET_DATA -> walk.to(((Txn.SetData) txn).path()) ? tree.applyPart(txn, changes) : misfit();
-            case SET_ACL -> setAcl((Txn.SetAcl) txn, changes);
-            case MULTI -> {
+        return switch (txn) {
+            case Txn.Create create -> create(create, changes);
+            case Txn.Delete delete -> delete(delete, changes);
+            case Txn.SetData setData -> walk.to(setData.path()) ? tree.applyPart(txn, changes) : misfit();
+            case Txn.SetAcl setAcl -> setAcl(setAcl, changes);
+            case Txn.Multi multi -> {
                 List<Reply> results = new ArrayList<>();
-                for (Txn part : ((Txn.Multi) txn).parts()) {
+                for (Txn part : multi.parts()) {
                     results.add(applyPart(part, changes));
                 }
                 yield new Reply.Multi(results);
             }
-            case CLOSE_SESSION -> closeSession((Txn.CloseSession) txn, changes);
-            case CHECK, CONFIGURE, FAILED, MULTI_FAILED, DELETE_SUBTREE, UNCHANGED -> tree.applyPart(txn, changes);
+            case Txn.CloseSession closeSession -> closeSession(closeSession, changes);
+            case Txn.Check _, Txn.Configure _, Txn.Failed _, Txn.MultiFailed _, Txn.DeleteSubtree _, Txn.Unchanged _ ->
+                tree.applyPart(txn, changes);
         };
     }
 

@@ -135,41 +135,39 @@ public final class Tree {
     }
 
     Reply applyPart(Txn txn, Changes changes) {
-        return switch (txn.kind()) {
-            case CREATE -> applyCreate((Txn.Create) txn, changes);
-            case DELETE -> applyDelete(txn.zxid(), ((Txn.Delete) txn).path(), changes);
-            case SET_DATA -> {
-                Txn.SetData set = (Txn.SetData) txn;
+        return switch (txn) {
+            case Txn.Create create -> applyCreate(create, changes);
+            case Txn.Delete delete -> applyDelete(txn.zxid(), delete.path(), changes);
+            case Txn.SetData set -> {
                 require(walk.to(set.path()), "set the data of", set.path());
                 yield new Reply.DataSet(
                         setDataHere(set.zxid(), set.timeMillis(), set.path(), set.data(), set.version(), changes));
             }
-            case SET_ACL -> {
-                Txn.SetAcl set = (Txn.SetAcl) txn;
+            case Txn.SetAcl set -> {
                 require(walk.to(set.path()), "set the permissions of", set.path());
                 yield setAclHere(set.path(), set.acl(), set.aversion());
             }
-            case CHECK -> {
-                foldPath(ChangeKind.CHECK, ((Txn.Check) txn).path());
+            case Txn.Check check -> {
+                foldPath(ChangeKind.CHECK, check.path());
                 yield Reply.Checked.INSTANCE;
             }
-            case MULTI -> applyMulti((Txn.Multi) txn, changes);
-            case CLOSE_SESSION -> applyCloseSession((Txn.CloseSession) txn, changes);
-            case CONFIGURE -> {
+            case Txn.Multi multi -> applyMulti(multi, changes);
+            case Txn.CloseSession closeSession -> applyCloseSession(closeSession, changes);
+            case Txn.Configure configure -> {
                 require(walk.to(Paths.CONFIG), "configure", Paths.CONFIG);
-                Bytes data = ((Txn.Configure) txn).data();
+                Bytes data = configure.data();
                 yield new Reply.Configured(setDataHere(txn.zxid(), txn.timeMillis(), Paths.CONFIG, data, -1, changes));
             }
-            case DELETE_SUBTREE -> {
-                ((Txn.DeleteSubtree) txn).paths().forEach(path -> applyDelete(txn.zxid(), path, changes));
+            case Txn.DeleteSubtree deleteSubtree -> {
+                deleteSubtree.paths().forEach(path -> applyDelete(txn.zxid(), path, changes));
                 yield Reply.Deleted.INSTANCE;
             }
-            case UNCHANGED -> {
+            case Txn.Unchanged unchanged -> {
                 fold(ChangeKind.UNCHANGED, 0);
-                yield new Reply.Unchanged(((Txn.Unchanged) txn).shown());
+                yield new Reply.Unchanged(unchanged.shown());
             }
-            case FAILED -> failHere(((Txn.Failed) txn).code());
-            case MULTI_FAILED -> applyMultiFailed((Txn.MultiFailed) txn);
+            case Txn.Failed failed -> failHere(failed.code());
+            case Txn.MultiFailed multiFailed -> applyMultiFailed(multiFailed);
         };
     }
 

@@ -102,7 +102,7 @@ public final class TreeGrowth {
      */
     public @Nullable Txn failure(Request request, Caller caller, long zxid, long timeMillis) {
         Txn prepared = tree.prepare(nothingPending, request, caller, zxid, timeMillis);
-        return prepared.kind() == Txn.Kind.FAILED || prepared.kind() == Txn.Kind.MULTI_FAILED ? prepared : null;
+        return prepared instanceof Txn.Failed || prepared instanceof Txn.MultiFailed ? prepared : null;
     }
 
     /** Returns the transaction that refuses a write for which {@link #adds} is true. */
