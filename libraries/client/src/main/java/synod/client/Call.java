@@ -701,14 +701,14 @@ public final class Call<T> {
      */
     @Nullable
     Call<?> creationWatch() {
-        if (options.ifMissing() == null || watch == null || watch == WatchList.EXISTS) {
+        if (options.ifMissing() == null
+                || watch == null
+                || watch == WatchList.EXISTS
+                || !(request instanceof ClientRequest.Read read)) {
             return null;
         }
-        Bytes target = request instanceof ClientRequest.GetData read
-                ? read.path()
-                : ((ClientRequest.GetChildren) request).path();
         return new Call<>(
-                new ClientRequest.Exists(target, true),
+                new ClientRequest.Exists(read.path(), true),
                 path,
                 (_, _) -> NOTHING,
                 WatchList.EXISTS,

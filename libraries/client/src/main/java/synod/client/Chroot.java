@@ -38,52 +38,60 @@ record Chroot(String root) {
      * @throws IllegalArgumentException if a path does not begin with a slash
      */
     ClientRequest toServer(ClientRequest request) {
-        if (request instanceof ClientRequest.Write write) {
-            return new ClientRequest.Write(toServer(write.request()));
-        } else if (request instanceof ClientRequest.GetData read) {
-            return new ClientRequest.GetData(toServer(read.path()), read.watch());
-        } else if (request instanceof ClientRequest.Exists read) {
-            return new ClientRequest.Exists(toServer(read.path()), read.watch());
-        } else if (request instanceof ClientRequest.GetChildren read) {
-            return new ClientRequest.GetChildren(toServer(read.path()), read.watch(), read.withStat());
-        } else if (request instanceof ClientRequest.ListChildren list) {
-            return new ClientRequest.ListChildren(
-                    toServer(list.path()),
-                    list.watch(),
-                    list.filter(),
-                    list.hasDetails(),
-                    list.withStats(),
-                    list.withData());
-        } else if (request instanceof ClientRequest.ListDescendants list) {
-            return new ClientRequest.ListDescendants(toServer(list.path()), list.limit());
-        } else if (request instanceof ClientRequest.ListPage page) {
-            return new ClientRequest.ListPage(
-                    toServer(page.path()), page.watch(), page.after(), page.limit(), page.withStats());
-        } else if (request instanceof ClientRequest.MultiRead multi) {
-            return new ClientRequest.MultiRead(multi.reads().stream()
-                    .map(read -> (ClientRequest.Read) toServer(read))
-                    .toList());
-        } else if (request instanceof ClientRequest.GetAcl read) {
-            return new ClientRequest.GetAcl(toServer(read.path()));
-        } else if (request instanceof ClientRequest.GetAllChildrenNumber read) {
-            return new ClientRequest.GetAllChildrenNumber(toServer(read.path()));
-        } else if (request instanceof ClientRequest.GetEphemerals read) {
-            Bytes prefix = read.prefix();
-            return new ClientRequest.GetEphemerals(
-                    toServer(prefix == null || prefix.length() == 0 ? Paths.ROOT : prefix));
-        } else if (request instanceof ClientRequest.Sync sync) {
-            Bytes path = sync.path();
-            return new ClientRequest.Sync(toServer(path == null ? Paths.ROOT : path));
-        } else if (request instanceof ClientRequest.AddWatch watch) {
-            return new ClientRequest.AddWatch(toServer(watch.path()), watch.recursive());
-        } else if (request instanceof ClientRequest.RemoveWatches watches) {
-            return new ClientRequest.RemoveWatches(toServer(watches.path()), watches.watchKind());
-        } else if (request instanceof ClientRequest.SetWatches watches) {
-            return new ClientRequest.SetWatches(
-                    watches.relativeZxid(), toServer(watches.lists()), watches.endsInNull());
-        }
-        // The other calls concern the session or the whole ensemble.
-        return request;
+        return switch (request) {
+            case ClientRequest.Read read -> toServer(read);
+            case ClientRequest.Write write -> new ClientRequest.Write(toServer(write.request()));
+            case ClientRequest.Check check -> new ClientRequest.Check(toServer(check.check()));
+            case ClientRequest.ListPage page ->
+                new ClientRequest.ListPage(
+                        toServer(page.path()), page.watch(), page.after(), page.limit(), page.withStats());
+            case ClientRequest.MultiRead multi ->
+                new ClientRequest.MultiRead(
+                        multi.reads().stream().map(this::toServer).toList());
+            case ClientRequest.GetAcl read -> new ClientRequest.GetAcl(toServer(read.path()));
+            case ClientRequest.GetAllChildrenNumber read ->
+                new ClientRequest.GetAllChildrenNumber(toServer(read.path()));
+            case ClientRequest.GetEphemerals read -> {
+                Bytes prefix = read.prefix();
+                yield new ClientRequest.GetEphemerals(
+                        toServer(prefix == null || prefix.length() == 0 ? Paths.ROOT : prefix));
+            }
+            case ClientRequest.Sync sync -> {
+                Bytes path = sync.path();
+                yield new ClientRequest.Sync(toServer(path == null ? Paths.ROOT : path));
+            }
+            case ClientRequest.AddWatch watch -> new ClientRequest.AddWatch(toServer(watch.path()), watch.recursive());
+            case ClientRequest.CheckWatches watches ->
+                new ClientRequest.CheckWatches(toServer(watches.path()), watches.watchKind());
+            case ClientRequest.RemoveWatches watches ->
+                new ClientRequest.RemoveWatches(toServer(watches.path()), watches.watchKind());
+            case ClientRequest.SetWatches watches ->
+                new ClientRequest.SetWatches(watches.relativeZxid(), toServer(watches.lists()), watches.endsInNull());
+            // These concern the session or the whole ensemble.
+            case ClientRequest.Ping _,
+                    ClientRequest.CloseSession _,
+                    ClientRequest.Auth _,
+                    ClientRequest.Sasl _,
+                    ClientRequest.WhoAmI _,
+                    ClientRequest.Reconfig _,
+                    ClientRequest.ServiceCall _,
+                    ClientRequest.Refused _,
+                    ClientRequest.Unknown _ -> request;
+        };
+    }
+
+    private ClientRequest.Read toServer(ClientRequest.Read read) {
+        Bytes path = toServer(read.path());
+        return switch (read) {
+            case ClientRequest.GetData _ -> new ClientRequest.GetData(path, read.watch());
+            case ClientRequest.Exists _ -> new ClientRequest.Exists(path, read.watch());
+            case ClientRequest.GetChildren children ->
+                new ClientRequest.GetChildren(path, read.watch(), children.withStat());
+            case ClientRequest.ListChildren list ->
+                new ClientRequest.ListChildren(
+                        path, list.watch(), list.filter(), list.hasDetails(), list.withStats(), list.withData());
+            case ClientRequest.ListDescendants list -> new ClientRequest.ListDescendants(path, list.limit());
+        };
     }
 
     private Request toServer(Request write) {

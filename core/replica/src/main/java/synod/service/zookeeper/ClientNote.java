@@ -187,7 +187,7 @@ public sealed interface ClientNote extends Note {
      *
      * @param path the znode of the read, or of its first part; empty if it has none
      */
-    record LongReply(long session, Bytes address, ClientRequest.Kind read, Bytes path, int bytes)
+    record LongReply(long session, Bytes address, Class<? extends ClientRequest> read, Bytes path, int bytes)
             implements ClientNote {
         /** The default of {@code jute.maxbuffer} in the Java client. */
         public static final int JAVA_MAX_BYTES = 0xfffff;

@@ -13,41 +13,6 @@ import synod.tree.WatchKind;
  * contain any bytes, because the operation checks it and not the decoder.
  */
 public sealed interface ClientRequest {
-    /** Returns the kind of this request. */
-    Kind kind();
-
-    /**
-     * Kinds of requests. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs work.
-     */
-    enum Kind {
-        WRITE,
-        REFUSED,
-        EXISTS,
-        GET_DATA,
-        GET_ACL,
-        GET_CHILDREN,
-        GET_ALL_CHILDREN_NUMBER,
-        GET_EPHEMERALS,
-        MULTI_READ,
-        SYNC,
-        PING,
-        CLOSE_SESSION,
-        AUTH,
-        SASL,
-        SET_WATCHES,
-        ADD_WATCH,
-        CHECK_WATCHES,
-        REMOVE_WATCHES,
-        WHO_AM_I,
-        RECONFIG,
-        SERVICE_CALL,
-        LIST_CHILDREN,
-        LIST_DESCENDANTS,
-        CHECK,
-        LIST_PAGE,
-        UNKNOWN
-    }
-
     /** A read that can be part of a {@link MultiRead}. */
     sealed interface Read extends ClientRequest {
         /** Returns the path of the znode. */
@@ -58,56 +23,26 @@ public sealed interface ClientRequest {
     }
 
     /** A write, to be ordered by the ensemble. */
-    record Write(Request request) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.WRITE;
-        }
-    }
+    record Write(Request request) implements ClientRequest {}
 
     /** A write that is refused before it is ordered, because its arguments contradict each other. */
-    record Refused(Reply reply) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.REFUSED;
-        }
-    }
+    record Refused(Reply reply) implements ClientRequest {}
 
     /** Reads the Stat of a znode, or NoNode. */
-    record Exists(Bytes path, boolean watch) implements Read {
-        @Override
-        public Kind kind() {
-            return Kind.EXISTS;
-        }
-    }
+    record Exists(Bytes path, boolean watch) implements Read {}
 
     /** Reads the data and the Stat of a znode. */
-    record GetData(Bytes path, boolean watch) implements Read {
-        @Override
-        public Kind kind() {
-            return Kind.GET_DATA;
-        }
-    }
+    record GetData(Bytes path, boolean watch) implements Read {}
 
     /** Reads the access list and the Stat of a znode. */
-    record GetAcl(Bytes path) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.GET_ACL;
-        }
-    }
+    record GetAcl(Bytes path) implements ClientRequest {}
 
     /**
      * Reads the names of the children.
      *
      * @param withStat true if the reply ends with the Stat: getChildren2
      */
-    record GetChildren(Bytes path, boolean watch, boolean withStat) implements Read {
-        @Override
-        public Kind kind() {
-            return Kind.GET_CHILDREN;
-        }
-    }
+    record GetChildren(Bytes path, boolean watch, boolean withStat) implements Read {}
 
     /** The children that a {@link ListChildren} wants, in the order of their numbers in the protocol. */
     enum ChildFilter {
@@ -123,12 +58,7 @@ public sealed interface ClientRequest {
      */
     record ListChildren(
             Bytes path, boolean watch, ChildFilter filter, boolean hasDetails, boolean withStats, boolean withData)
-            implements Read {
-        @Override
-        public Kind kind() {
-            return Kind.LIST_CHILDREN;
-        }
-    }
+            implements Read {}
 
     /**
      * Reads the paths of the descendants that the caller may read, level by level.
@@ -136,11 +66,6 @@ public sealed interface ClientRequest {
      * @param limit the number of paths at which the list ends, unsigned
      */
     record ListDescendants(Bytes path, int limit) implements Read {
-        @Override
-        public Kind kind() {
-            return Kind.LIST_DESCENDANTS;
-        }
-
         @Override
         public boolean watch() {
             return false;
@@ -153,88 +78,38 @@ public sealed interface ClientRequest {
      * @param after empty for the first page; no child needs to have this name
      * @param limit the maximum number of children, at least 1
      */
-    record ListPage(Bytes path, boolean watch, Bytes after, int limit, boolean withStats) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.LIST_PAGE;
-        }
-    }
+    record ListPage(Bytes path, boolean watch, Bytes after, int limit, boolean withStats) implements ClientRequest {}
 
     /** One of the checks of a multi, sent alone. It is a read. */
-    record Check(Request check) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.CHECK;
-        }
-    }
+    record Check(Request check) implements ClientRequest {}
 
     /** Reads the number of all descendants. */
-    record GetAllChildrenNumber(Bytes path) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.GET_ALL_CHILDREN_NUMBER;
-        }
-    }
+    record GetAllChildrenNumber(Bytes path) implements ClientRequest {}
 
     /** Reads the paths of the session's ephemerals that begin with a prefix; all of them if the prefix is null. */
-    record GetEphemerals(@Nullable Bytes prefix) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.GET_EPHEMERALS;
-        }
-    }
+    record GetEphemerals(@Nullable Bytes prefix) implements ClientRequest {}
 
     /** Reads several znodes in one state. Each read has its own result. Watches count only for clients of ClickHouse Keeper. */
-    record MultiRead(List<Read> reads) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.MULTI_READ;
-        }
-    }
+    record MultiRead(List<Read> reads) implements ClientRequest {}
 
     /** Waits until this server has all earlier writes. The reply contains the path, even if it is null. */
-    record Sync(@Nullable Bytes path) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.SYNC;
-        }
-    }
+    record Sync(@Nullable Bytes path) implements ClientRequest {}
 
     /** Keeps the session open. */
     record Ping() implements ClientRequest {
         static final Ping INSTANCE = new Ping();
-
-        @Override
-        public Kind kind() {
-            return Kind.PING;
-        }
     }
 
     /** Ends the session. */
     record CloseSession() implements ClientRequest {
         static final CloseSession INSTANCE = new CloseSession();
-
-        @Override
-        public Kind kind() {
-            return Kind.CLOSE_SESSION;
-        }
     }
 
     /** Adds an identity to the connection. */
-    record Auth(Bytes scheme, @Nullable Bytes credentials) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.AUTH;
-        }
-    }
+    record Auth(Bytes scheme, @Nullable Bytes credentials) implements ClientRequest {}
 
     /** Continues a SASL login. */
-    record Sasl(Bytes token) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.SASL;
-        }
-    }
+    record Sasl(Bytes token) implements ClientRequest {}
 
     /**
      * Sets the watches again after a reconnect.
@@ -242,45 +117,20 @@ public sealed interface ClientRequest {
      * @param relativeZxid the last zxid that the client has seen; later changes trigger the watches immediately
      * @param endsInNull true if a list continues after a null element, where ZooKeeper stops with an error
      */
-    record SetWatches(long relativeZxid, RearmedWatches lists, boolean endsInNull) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.SET_WATCHES;
-        }
-    }
+    record SetWatches(long relativeZxid, RearmedWatches lists, boolean endsInNull) implements ClientRequest {}
 
     /** Adds a persistent watch for a znode, or for a znode and everything below it. */
-    record AddWatch(Bytes path, boolean recursive) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.ADD_WATCH;
-        }
-    }
+    record AddWatch(Bytes path, boolean recursive) implements ClientRequest {}
 
     /** Checks if the connection has such a watch. */
-    record CheckWatches(Bytes path, WatchKind watchKind) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.CHECK_WATCHES;
-        }
-    }
+    record CheckWatches(Bytes path, WatchKind watchKind) implements ClientRequest {}
 
     /** Removes watches of the connection. */
-    record RemoveWatches(Bytes path, WatchKind watchKind) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.REMOVE_WATCHES;
-        }
-    }
+    record RemoveWatches(Bytes path, WatchKind watchKind) implements ClientRequest {}
 
     /** Reads the identities of the connection. */
     record WhoAmI() implements ClientRequest {
         static final WhoAmI INSTANCE = new WhoAmI();
-
-        @Override
-        public Kind kind() {
-            return Kind.WHO_AM_I;
-        }
     }
 
     /** Changes the members of the ensemble. */
@@ -289,26 +139,11 @@ public sealed interface ClientRequest {
             @Nullable Bytes leavingServers,
             @Nullable Bytes newMembers,
             long currentConfiguration)
-            implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.RECONFIG;
-        }
-    }
+            implements ClientRequest {}
 
     /** A request for another service of the log. Only that service understands the body. */
-    record ServiceCall(int service, Bytes body) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.SERVICE_CALL;
-        }
-    }
+    record ServiceCall(int service, Bytes body) implements ClientRequest {}
 
     /** An unknown operation. The server replies with Unimplemented and closes the connection. */
-    record Unknown(int type) implements ClientRequest {
-        @Override
-        public Kind kind() {
-            return Kind.UNKNOWN;
-        }
-    }
+    record Unknown(int type) implements ClientRequest {}
 }

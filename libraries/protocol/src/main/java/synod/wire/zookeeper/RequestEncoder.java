@@ -73,54 +73,53 @@ public final class RequestEncoder {
     }
 
     private static void typeAndBody(ByteWriter out, ClientRequest request) {
-        switch (request.kind()) {
-            case WRITE -> typeAndBody(out, ((ClientRequest.Write) request).request());
-            case CHECK -> typeAndBody(out, ((ClientRequest.Check) request).check());
-            case EXISTS, GET_DATA, GET_CHILDREN, LIST_CHILDREN, LIST_DESCENDANTS -> {
-                ClientRequest.Read read = (ClientRequest.Read) request;
+        switch (request) {
+            case ClientRequest.Write write -> typeAndBody(out, write.request());
+            case ClientRequest.Check check -> typeAndBody(out, check.check());
+            case ClientRequest.Read read -> {
                 out.writeInt(typeOf(read));
                 readBody(out, read);
             }
-            case LIST_PAGE -> page(out, (ClientRequest.ListPage) request);
-            case GET_ACL -> {
+            case ClientRequest.ListPage listPage -> page(out, listPage);
+            case ClientRequest.GetAcl getAcl -> {
                 out.writeInt(OpCode.GET_ACL);
-                out.writeSized(((ClientRequest.GetAcl) request).path());
+                out.writeSized(getAcl.path());
             }
-            case GET_ALL_CHILDREN_NUMBER -> {
+            case ClientRequest.GetAllChildrenNumber getAllChildrenNumber -> {
                 out.writeInt(OpCode.GET_ALL_CHILDREN_NUMBER);
-                out.writeSized(((ClientRequest.GetAllChildrenNumber) request).path());
+                out.writeSized(getAllChildrenNumber.path());
             }
-            case GET_EPHEMERALS -> {
+            case ClientRequest.GetEphemerals getEphemerals -> {
                 out.writeInt(OpCode.GET_EPHEMERALS);
-                ReplyEncoder.buffer(out, ((ClientRequest.GetEphemerals) request).prefix());
+                ReplyEncoder.buffer(out, getEphemerals.prefix());
             }
-            case MULTI_READ -> {
+            case ClientRequest.MultiRead multiRead -> {
                 out.writeInt(OpCode.MULTI_READ);
-                multiRead(out, ((ClientRequest.MultiRead) request).reads());
+                multiRead(out, multiRead.reads());
             }
-            case SYNC -> {
+            case ClientRequest.Sync sync -> {
                 out.writeInt(OpCode.SYNC);
-                ReplyEncoder.buffer(out, ((ClientRequest.Sync) request).path());
+                ReplyEncoder.buffer(out, sync.path());
             }
-            case PING -> out.writeInt(OpCode.PING);
-            case CLOSE_SESSION -> out.writeInt(OpCode.CLOSE_SESSION);
-            case WHO_AM_I -> out.writeInt(OpCode.WHO_AM_I);
-            case AUTH -> auth(out, (ClientRequest.Auth) request);
-            case SASL -> {
+            case ClientRequest.Ping _ -> out.writeInt(OpCode.PING);
+            case ClientRequest.CloseSession _ -> out.writeInt(OpCode.CLOSE_SESSION);
+            case ClientRequest.WhoAmI _ -> out.writeInt(OpCode.WHO_AM_I);
+            case ClientRequest.Auth auth -> auth(out, auth);
+            case ClientRequest.Sasl sasl -> {
                 out.writeInt(OpCode.SASL);
-                out.writeSized(((ClientRequest.Sasl) request).token());
+                out.writeSized(sasl.token());
             }
-            case SET_WATCHES -> setWatches(out, (ClientRequest.SetWatches) request);
-            case ADD_WATCH -> addWatch(out, (ClientRequest.AddWatch) request);
-            case CHECK_WATCHES -> checkWatches(out, (ClientRequest.CheckWatches) request);
-            case REMOVE_WATCHES -> removeWatches(out, (ClientRequest.RemoveWatches) request);
-            case RECONFIG -> reconfig(out, (ClientRequest.Reconfig) request);
-            case SERVICE_CALL -> {
+            case ClientRequest.SetWatches setWatches -> setWatches(out, setWatches);
+            case ClientRequest.AddWatch addWatch -> addWatch(out, addWatch);
+            case ClientRequest.CheckWatches checkWatches -> checkWatches(out, checkWatches);
+            case ClientRequest.RemoveWatches removeWatches -> removeWatches(out, removeWatches);
+            case ClientRequest.Reconfig reconfig -> reconfig(out, reconfig);
+            case ClientRequest.ServiceCall serviceCall -> {
                 out.writeInt(OpCode.SERVICE_CALL);
-                out.writeInt(((ClientRequest.ServiceCall) request).service());
-                out.writeSized(((ClientRequest.ServiceCall) request).body());
+                out.writeInt(serviceCall.service());
+                out.writeSized(serviceCall.body());
             }
-            case REFUSED, UNKNOWN -> throw neverSent(request);
+            case ClientRequest.Refused _, ClientRequest.Unknown _ -> throw neverSent(request);
         }
     }
 
@@ -196,14 +195,14 @@ public final class RequestEncoder {
 
     /** Returns the {@link OpCode} of a read. */
     public static int typeOf(ClientRequest.Read read) {
-        if (read instanceof ClientRequest.GetData) {
-            return OpCode.GET_DATA;
-        } else if (read instanceof ClientRequest.GetChildren children) {
-            return children.withStat() ? OpCode.GET_CHILDREN2 : OpCode.GET_CHILDREN;
-        } else if (read instanceof ClientRequest.ListChildren list) {
-            return list.hasDetails() ? OpCode.LIST_WITH_STAT_AND_DATA : OpCode.FILTERED_LIST;
-        }
-        return read instanceof ClientRequest.Exists ? OpCode.EXISTS : OpCode.LIST_RECURSIVE;
+        return switch (read) {
+            case ClientRequest.GetData _ -> OpCode.GET_DATA;
+            case ClientRequest.Exists _ -> OpCode.EXISTS;
+            case ClientRequest.GetChildren children -> children.withStat() ? OpCode.GET_CHILDREN2 : OpCode.GET_CHILDREN;
+            case ClientRequest.ListChildren list ->
+                list.hasDetails() ? OpCode.LIST_WITH_STAT_AND_DATA : OpCode.FILTERED_LIST;
+            case ClientRequest.ListDescendants _ -> OpCode.LIST_RECURSIVE;
+        };
     }
 
     /** Returns the {@link OpCode} of a write or a check. */

@@ -37,7 +37,7 @@ record LongLists(long maxBytes) {
         List<Symptom> all = new ArrayList<>();
         List<Bytes> named = new ArrayList<>();
         for (LongReplies.Entry reply : replies.recent(now)) {
-            boolean isList = reply.read() == ClientRequest.Kind.GET_CHILDREN;
+            boolean isList = reply.read() == ClientRequest.GetChildren.class;
             boolean isRefused = reply.isRefused(now);
             long min = isRefused ? LongReply.JAVA_MAX_BYTES : minBytes();
             if (reply.bytes() >= min && (!isList || canStillBeLong(tree, reply.path(), min))) {

@@ -137,7 +137,7 @@ public final class BlockingClient implements AutoCloseable {
 
     /** Adds a request to those that {@link #flush} sends. */
     public void add(ClientRequest request) {
-        RequestEncoder.encode(out, request.kind() == ClientRequest.Kind.PING ? PING_XID : ++xid, request);
+        RequestEncoder.encode(out, request instanceof ClientRequest.Ping ? PING_XID : ++xid, request);
     }
 
     public void flush() throws IOException {

@@ -94,33 +94,29 @@ final class Reads {
 
     /** Returns true if the answer must wait for a read barrier. */
     boolean needsBarrier(ClientRequest request) {
-        return switch (request.kind()) {
-            case SYNC -> true;
-            case EXISTS,
-                    GET_DATA,
-                    GET_ACL,
-                    GET_CHILDREN,
-                    GET_ALL_CHILDREN_NUMBER,
-                    GET_EPHEMERALS,
-                    MULTI_READ,
-                    LIST_CHILDREN,
-                    LIST_DESCENDANTS,
-                    LIST_PAGE,
-                    CHECK -> mode != ReadMode.LOCAL;
-            case WRITE,
-                    REFUSED,
-                    PING,
-                    CLOSE_SESSION,
-                    AUTH,
-                    SASL,
-                    SET_WATCHES,
-                    ADD_WATCH,
-                    CHECK_WATCHES,
-                    REMOVE_WATCHES,
-                    WHO_AM_I,
-                    RECONFIG,
-                    SERVICE_CALL,
-                    UNKNOWN -> false;
+        return switch (request) {
+            case ClientRequest.Sync _ -> true;
+            case ClientRequest.Read _,
+                    ClientRequest.GetAcl _,
+                    ClientRequest.GetAllChildrenNumber _,
+                    ClientRequest.GetEphemerals _,
+                    ClientRequest.MultiRead _,
+                    ClientRequest.ListPage _,
+                    ClientRequest.Check _ -> mode != ReadMode.LOCAL;
+            case ClientRequest.Write _,
+                    ClientRequest.Refused _,
+                    ClientRequest.Ping _,
+                    ClientRequest.CloseSession _,
+                    ClientRequest.Auth _,
+                    ClientRequest.Sasl _,
+                    ClientRequest.SetWatches _,
+                    ClientRequest.AddWatch _,
+                    ClientRequest.CheckWatches _,
+                    ClientRequest.RemoveWatches _,
+                    ClientRequest.WhoAmI _,
+                    ClientRequest.Reconfig _,
+                    ClientRequest.ServiceCall _,
+                    ClientRequest.Unknown _ -> false;
         };
     }
 
@@ -130,35 +126,34 @@ final class Reads {
      * @return false if the connection must end instead, because the reply to a multi read would be too long
      */
     boolean answer(ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest request) {
-        switch (request.kind()) {
-            case GET_DATA -> answerData(connection, out, xid, zxid, (ClientRequest.GetData) request);
-            case EXISTS -> exists(connection, out, xid, zxid, (ClientRequest.Exists) request);
-            case GET_CHILDREN -> answerChildren(connection, out, xid, zxid, (ClientRequest.GetChildren) request);
+        switch (request) {
+            case ClientRequest.GetData getData -> answerData(connection, out, xid, zxid, getData);
+            case ClientRequest.Exists exists -> exists(connection, out, xid, zxid, exists);
+            case ClientRequest.GetChildren getChildren -> answerChildren(connection, out, xid, zxid, getChildren);
             // The answer always has this xid, also if the request had another one.
-            case PING -> ReplyEncoder.done(out, Xid.PING, zxid);
-            case SYNC -> ReplyEncoder.synced(out, xid, zxid, ((ClientRequest.Sync) request).path());
-            case REFUSED -> refuse(connection, out, xid, zxid, ((ClientRequest.Refused) request).reply());
-            case GET_ACL -> answerAcl(connection, out, xid, zxid, (ClientRequest.GetAcl) request);
-            case GET_ALL_CHILDREN_NUMBER ->
-                answerAllChildrenNumber(connection, out, xid, zxid, (ClientRequest.GetAllChildrenNumber) request);
-            case GET_EPHEMERALS -> answerEphemerals(connection, out, xid, zxid, (ClientRequest.GetEphemerals) request);
-            case MULTI_READ -> {
-                return multiRead(connection, out, xid, zxid, (ClientRequest.MultiRead) request);
+            case ClientRequest.Ping _ -> ReplyEncoder.done(out, Xid.PING, zxid);
+            case ClientRequest.Sync sync -> ReplyEncoder.synced(out, xid, zxid, sync.path());
+            case ClientRequest.Refused refused -> refuse(connection, out, xid, zxid, refused.reply());
+            case ClientRequest.GetAcl getAcl -> answerAcl(connection, out, xid, zxid, getAcl);
+            case ClientRequest.GetAllChildrenNumber getAllChildrenNumber ->
+                answerAllChildrenNumber(connection, out, xid, zxid, getAllChildrenNumber);
+            case ClientRequest.GetEphemerals getEphemerals ->
+                answerEphemerals(connection, out, xid, zxid, getEphemerals);
+            case ClientRequest.MultiRead multiRead -> {
+                return multiRead(connection, out, xid, zxid, multiRead);
             }
-            case LIST_CHILDREN, LIST_DESCENDANTS ->
-                answerList(connection, out, xid, zxid, (ClientRequest.Read) request);
-            case LIST_PAGE -> answerPage(connection, out, xid, zxid, (ClientRequest.ListPage) request);
-            case CHECK -> {
+            case ClientRequest.ListChildren list -> answerList(connection, out, xid, zxid, list);
+            case ClientRequest.ListDescendants list -> answerList(connection, out, xid, zxid, list);
+            case ClientRequest.ListPage listPage -> answerPage(connection, out, xid, zxid, listPage);
+            case ClientRequest.Check check -> {
                 Caller caller = new Caller(connection.session, connection.identities());
-                ReplyEncoder.failed(out, xid, zxid, tree.check(((ClientRequest.Check) request).check(), caller));
+                ReplyEncoder.failed(out, xid, zxid, tree.check(check.check(), caller));
             }
-            case SET_WATCHES -> {
-                ClientRequest.SetWatches set = (ClientRequest.SetWatches) request;
+            case ClientRequest.SetWatches set -> {
                 desk.setAgain(connection, set);
                 ReplyEncoder.failed(out, xid, zxid, set.endsInNull() ? ErrorCode.MARSHALLING_ERROR : ErrorCode.OK);
             }
-            case ADD_WATCH -> {
-                ClientRequest.AddWatch add = (ClientRequest.AddWatch) request;
+            case ClientRequest.AddWatch add -> {
                 WatchKind kind = add.recursive() ? WatchKind.PERSISTENT_RECURSIVE : WatchKind.PERSISTENT;
                 ErrorCode refusal = watch(connection, kind, add.path());
                 if (refusal == ErrorCode.OK) {
@@ -167,25 +162,27 @@ final class Reads {
                     ReplyEncoder.failed(out, xid, zxid, refusal);
                 }
             }
-            case CHECK_WATCHES -> {
-                ClientRequest.CheckWatches check = (ClientRequest.CheckWatches) request;
+            case ClientRequest.CheckWatches check -> {
                 boolean found = watches.contains(check.watchKind(), check.path(), connection.id);
                 ReplyEncoder.failed(out, xid, zxid, found ? ErrorCode.OK : ErrorCode.NO_WATCHER);
             }
-            case REMOVE_WATCHES -> {
-                ClientRequest.RemoveWatches remove = (ClientRequest.RemoveWatches) request;
+            case ClientRequest.RemoveWatches remove -> {
                 boolean found = watches.remove(remove.watchKind(), remove.path(), connection.id);
                 ReplyEncoder.failed(out, xid, zxid, found ? ErrorCode.OK : ErrorCode.NO_WATCHER);
             }
-            case WHO_AM_I -> ReplyEncoder.whoAmI(out, xid, zxid, authentication.shown(connection));
-            case RECONFIG -> {
+            case ClientRequest.WhoAmI _ -> ReplyEncoder.whoAmI(out, xid, zxid, authentication.shown(connection));
+            case ClientRequest.Reconfig _ -> {
                 if (!tree.find(Paths.CONFIG, znode)) {
                     throw new InvariantViolationException("the tree has no znode for the members");
                 }
                 ReplyEncoder.data(out, xid, zxid, znode);
             }
-            case WRITE, CLOSE_SESSION, AUTH, SASL, SERVICE_CALL, UNKNOWN ->
-                throw new InvariantViolationException("no answer to " + request);
+            case ClientRequest.Write _,
+                    ClientRequest.CloseSession _,
+                    ClientRequest.Auth _,
+                    ClientRequest.Sasl _,
+                    ClientRequest.ServiceCall _,
+                    ClientRequest.Unknown _ -> throw new InvariantViolationException("no answer to " + request);
         }
         return true;
     }
@@ -199,7 +196,7 @@ final class Reads {
                 request instanceof ClientRequest.MultiRead multi ? multi.reads().get(0) : request;
         Bytes path = first instanceof ClientRequest.Read read ? read.path().compact() : Bytes.EMPTY;
         port.note(new ClientNote.LongReply(
-                connection.session, connection.address(), request.kind(), path, frameBytes - Integer.BYTES));
+                connection.session, connection.address(), request.getClass(), path, frameBytes - Integer.BYTES));
     }
 
     private void refuse(ClientState connection, ByteWriter out, int xid, long zxid, Reply reply) {
@@ -318,14 +315,14 @@ final class Reads {
 
     /** Counts a successful read of the znode that was looked up last. Its result has this length, without a header. */
     private void count(ClientRequest.Read read, int length) {
-        if (read instanceof ClientRequest.GetChildren children) {
-            int lengths = Integer.BYTES * (1 + znode.numChildren());
-            server.meter.onRead(read.path(), length - lengths - (children.withStat() ? STAT_BYTES : 0));
-        } else if (read instanceof ClientRequest.GetData) {
-            server.meter.onRead(read.path(), znode.dataLength());
-        } else {
-            server.meter.onRead(read.path(), read instanceof ClientRequest.Exists ? 0 : length);
-        }
+        int counted = switch (read) {
+            case ClientRequest.GetData _ -> znode.dataLength();
+            case ClientRequest.Exists _ -> 0;
+            case ClientRequest.GetChildren children ->
+                length - Integer.BYTES * (1 + znode.numChildren()) - (children.withStat() ? STAT_BYTES : 0);
+            case ClientRequest.ListChildren _, ClientRequest.ListDescendants _ -> length;
+        };
+        server.meter.onRead(read.path(), counted);
     }
 
     private void answerAcl(ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.GetAcl read) {
@@ -453,16 +450,20 @@ final class Reads {
             ReplyEncoder.multiReadFailed(out, RequestEncoder.typeOf(read), refusal);
         } else if (refusal != ErrorCode.OK) {
             ReplyEncoder.multiReadFailed(out, refusal);
-        } else if (read instanceof ClientRequest.GetData) {
-            ReplyEncoder.multiReadData(out, znode);
-        } else if (read instanceof ClientRequest.GetChildren children) {
-            ReplyEncoder.multiReadChildren(out, znode, children.withStat());
-        } else if (read instanceof ClientRequest.Exists) {
-            ReplyEncoder.multiReadResult(out, OpCode.EXISTS);
-            ReplyEncoder.stat(out, znode);
         } else {
-            ReplyEncoder.multiReadResult(out, RequestEncoder.typeOf(read));
-            writeList(connection, out, read);
+            switch (read) {
+                case ClientRequest.GetData _ -> ReplyEncoder.multiReadData(out, znode);
+                case ClientRequest.GetChildren children ->
+                    ReplyEncoder.multiReadChildren(out, znode, children.withStat());
+                case ClientRequest.Exists _ -> {
+                    ReplyEncoder.multiReadResult(out, OpCode.EXISTS);
+                    ReplyEncoder.stat(out, znode);
+                }
+                case ClientRequest.ListChildren _, ClientRequest.ListDescendants _ -> {
+                    ReplyEncoder.multiReadResult(out, RequestEncoder.typeOf(read));
+                    writeList(connection, out, read);
+                }
+            }
         }
     }
 
@@ -484,10 +485,11 @@ final class Reads {
     }
 
     private void writeList(ClientState connection, ByteWriter out, ClientRequest.Read read) {
-        if (read instanceof ClientRequest.ListChildren list) {
-            listings.write(out, list, znode);
-        } else {
-            listings.write(out, (ClientRequest.ListDescendants) read, connection.identities());
+        switch (read) {
+            case ClientRequest.ListChildren list -> listings.write(out, list, znode);
+            case ClientRequest.ListDescendants list -> listings.write(out, list, connection.identities());
+            case ClientRequest.GetData _, ClientRequest.Exists _, ClientRequest.GetChildren _ ->
+                throw new InvariantViolationException("no list answers " + read);
         }
     }
 

@@ -47,64 +47,88 @@ final class ReplySizes {
 
     /** Estimates the work of a read from the counters of its znodes, and visits no children. */
     private long steps(ClientState connection, ClientRequest request) {
-        if (request instanceof ClientRequest.GetChildren || request instanceof ClientRequest.ListChildren) {
-            return tree.find(((ClientRequest.Read) request).path(), znode) ? znode.numChildren() : 0;
-        } else if (request instanceof ClientRequest.ListDescendants list) {
-            return tree.find(list.path(), znode)
-                    ? WorkMeter.DESCENDANT * Math.min(Integer.toUnsignedLong(list.limit()), znode.descendants())
-                    : 0;
-        } else if (request instanceof ClientRequest.ListPage page) {
-            return tree.find(page.path(), znode) ? Math.min(page.limit(), znode.numChildren()) : 0;
-        } else if (request instanceof ClientRequest.GetEphemerals) {
-            return tree.ephemeralsOf(connection.session);
-        } else if (request instanceof ClientRequest.SetWatches set) {
-            // Persistent watches also need a search for their missed events.
-            boolean searches = !set.lists().persistent().isEmpty()
-                    || !set.lists().persistentRecursive().isEmpty();
-            return searches ? tree.work().smallSteps() + 1 : (long) WorkMeter.LOOKUP * ClientWatches.count(set.lists());
-        } else if (request instanceof ClientRequest.MultiRead multi) {
-            long sum = 0;
-            for (int i = 0; i < multi.reads().size() && sum <= tree.work().smallSteps(); i++) {
-                sum += WorkMeter.LOOKUP + steps(connection, multi.reads().get(i));
+        return switch (request) {
+            case ClientRequest.GetData _, ClientRequest.Exists _, ClientRequest.Ping _ -> 0;
+            case ClientRequest.GetChildren list -> children(list.path());
+            case ClientRequest.ListChildren list -> children(list.path());
+            case ClientRequest.ListDescendants list ->
+                tree.find(list.path(), znode)
+                        ? WorkMeter.DESCENDANT * Math.min(Integer.toUnsignedLong(list.limit()), znode.descendants())
+                        : 0;
+            case ClientRequest.ListPage page -> Math.min(page.limit(), children(page.path()));
+            case ClientRequest.GetEphemerals _ -> tree.ephemeralsOf(connection.session);
+            case ClientRequest.SetWatches set -> {
+                // Persistent watches also need a search for their missed events.
+                boolean searches = !set.lists().persistent().isEmpty()
+                        || !set.lists().persistentRecursive().isEmpty();
+                yield searches
+                        ? tree.work().smallSteps() + 1
+                        : (long) WorkMeter.LOOKUP * ClientWatches.count(set.lists());
             }
-            return sum;
-        }
-        return 0;
+            case ClientRequest.MultiRead multi -> {
+                long sum = 0;
+                for (int i = 0; i < multi.reads().size() && sum <= tree.work().smallSteps(); i++) {
+                    sum += WorkMeter.LOOKUP + steps(connection, multi.reads().get(i));
+                }
+                yield sum;
+            }
+            case ClientRequest.Write _,
+                    ClientRequest.Refused _,
+                    ClientRequest.GetAcl _,
+                    ClientRequest.Check _,
+                    ClientRequest.GetAllChildrenNumber _,
+                    ClientRequest.Sync _,
+                    ClientRequest.CloseSession _,
+                    ClientRequest.Auth _,
+                    ClientRequest.Sasl _,
+                    ClientRequest.AddWatch _,
+                    ClientRequest.CheckWatches _,
+                    ClientRequest.RemoveWatches _,
+                    ClientRequest.WhoAmI _,
+                    ClientRequest.Reconfig _,
+                    ClientRequest.ServiceCall _,
+                    ClientRequest.Unknown _ -> 0;
+        };
+    }
+
+    private int children(Bytes path) {
+        return tree.find(path, znode) ? znode.numChildren() : 0;
     }
 
     /** Returns the bound for the present tree. */
     long of(ClientState connection, ClientRequest request) {
         return FIXED_BYTES
-                + switch (request.kind()) {
-                    case GET_DATA -> ofData(((ClientRequest.GetData) request).path());
-                    case GET_CHILDREN -> ofChildren(((ClientRequest.GetChildren) request).path());
-                    case GET_ACL ->
-                        tree.find(((ClientRequest.GetAcl) request).path(), znode) ? TreeMemory.of(znode.acl()) : 0;
-                    case LIST_CHILDREN -> listings.measure((ClientRequest.ListChildren) request);
-                    case LIST_DESCENDANTS ->
-                        listings.measure((ClientRequest.ListDescendants) request, connection.identities());
-                    case LIST_PAGE -> ofPage((ClientRequest.ListPage) request);
-                    case MULTI_READ -> ofParts(connection, ((ClientRequest.MultiRead) request).reads());
-                    case GET_EPHEMERALS -> of(tree.ephemerals(connection.session, Bytes.EMPTY));
-                    case WHO_AM_I -> connection.encodedIdentities().length();
+                + switch (request) {
+                    case ClientRequest.GetData getData -> ofData(getData.path());
+                    case ClientRequest.GetChildren getChildren -> ofChildren(getChildren.path());
+                    case ClientRequest.GetAcl getAcl ->
+                        tree.find(getAcl.path(), znode) ? TreeMemory.of(znode.acl()) : 0;
+                    case ClientRequest.ListChildren listChildren -> listings.measure(listChildren);
+                    case ClientRequest.ListDescendants listDescendants ->
+                        listings.measure(listDescendants, connection.identities());
+                    case ClientRequest.ListPage listPage -> ofPage(listPage);
+                    case ClientRequest.MultiRead multiRead -> ofParts(connection, multiRead.reads());
+                    case ClientRequest.GetEphemerals _ -> of(tree.ephemerals(connection.session, Bytes.EMPTY));
+                    case ClientRequest.WhoAmI _ ->
+                        connection.encodedIdentities().length();
                     // These replies are short, or not much longer than their requests.
-                    case WRITE,
-                            REFUSED,
-                            EXISTS,
-                            CHECK,
-                            GET_ALL_CHILDREN_NUMBER,
-                            SYNC,
-                            PING,
-                            CLOSE_SESSION,
-                            AUTH,
-                            SASL,
-                            SET_WATCHES,
-                            ADD_WATCH,
-                            CHECK_WATCHES,
-                            REMOVE_WATCHES,
-                            RECONFIG,
-                            SERVICE_CALL,
-                            UNKNOWN -> 0;
+                    case ClientRequest.Write _,
+                            ClientRequest.Refused _,
+                            ClientRequest.Exists _,
+                            ClientRequest.Check _,
+                            ClientRequest.GetAllChildrenNumber _,
+                            ClientRequest.Sync _,
+                            ClientRequest.Ping _,
+                            ClientRequest.CloseSession _,
+                            ClientRequest.Auth _,
+                            ClientRequest.Sasl _,
+                            ClientRequest.SetWatches _,
+                            ClientRequest.AddWatch _,
+                            ClientRequest.CheckWatches _,
+                            ClientRequest.RemoveWatches _,
+                            ClientRequest.Reconfig _,
+                            ClientRequest.ServiceCall _,
+                            ClientRequest.Unknown _ -> 0;
                 };
     }
 

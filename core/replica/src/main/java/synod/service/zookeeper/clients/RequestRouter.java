@@ -145,47 +145,42 @@ final class RequestRouter {
         if (mayPassReads(request) && backpressure.blocks(connection, frame, isLate)) {
             return;
         }
-        if (request.kind() != ClientRequest.Kind.AUTH
-                && request.kind() != ClientRequest.Kind.SASL
+        if (!(request instanceof ClientRequest.Auth || request instanceof ClientRequest.Sasl)
                 && !authentication.isProvedEnough(connection)) {
             closeWithoutLogin(connection, header.xid());
             return;
         }
-        switch (request.kind()) {
-            case WRITE -> {
-                if (!write(connection, frame, header, RequestHeader.body(frame), (ClientRequest.Write) request)) {
+        switch (request) {
+            case ClientRequest.Write write -> {
+                if (!write(connection, frame, header, RequestHeader.body(frame), write)) {
                     return;
                 }
             }
-            case CLOSE_SESSION -> closeSession(connection, header.xid(), request);
-            case AUTH -> prove(connection, header.xid(), (ClientRequest.Auth) request);
-            case SASL -> logins.step(connection, header.xid(), ((ClientRequest.Sasl) request).token());
-            case UNKNOWN -> {
+            case ClientRequest.Read _,
+                    ClientRequest.Ping _,
+                    ClientRequest.Refused _,
+                    ClientRequest.GetAcl _,
+                    ClientRequest.GetAllChildrenNumber _,
+                    ClientRequest.GetEphemerals _,
+                    ClientRequest.MultiRead _,
+                    ClientRequest.SetWatches _,
+                    ClientRequest.AddWatch _,
+                    ClientRequest.CheckWatches _,
+                    ClientRequest.RemoveWatches _,
+                    ClientRequest.ListPage _,
+                    ClientRequest.Check _,
+                    ClientRequest.WhoAmI _ -> defer(connection, header.xid(), request);
+            case ClientRequest.CloseSession _ -> closeSession(connection, header.xid(), request);
+            case ClientRequest.Auth auth -> prove(connection, header.xid(), auth);
+            case ClientRequest.Sasl sasl -> logins.step(connection, header.xid(), sasl.token());
+            case ClientRequest.Unknown _ -> {
                 connection.state = ClientState.State.CLOSING;
                 defer(connection, header.xid(), request);
             }
-            case REFUSED,
-                    EXISTS,
-                    GET_DATA,
-                    GET_ACL,
-                    GET_CHILDREN,
-                    GET_ALL_CHILDREN_NUMBER,
-                    GET_EPHEMERALS,
-                    MULTI_READ,
-                    PING,
-                    SET_WATCHES,
-                    ADD_WATCH,
-                    CHECK_WATCHES,
-                    REMOVE_WATCHES,
-                    LIST_CHILDREN,
-                    LIST_DESCENDANTS,
-                    LIST_PAGE,
-                    CHECK,
-                    WHO_AM_I -> defer(connection, header.xid(), request);
-            case SYNC -> sync(connection, header.xid(), (ClientRequest.Sync) request);
-            case SERVICE_CALL -> call(connection, header.xid(), (ClientRequest.ServiceCall) request);
-            case RECONFIG ->
-                reconfigure(connection, header, RequestHeader.body(frame), (ClientRequest.Reconfig) request);
+            case ClientRequest.Sync sync -> sync(connection, header.xid(), sync);
+            case ClientRequest.ServiceCall serviceCall -> call(connection, header.xid(), serviceCall);
+            case ClientRequest.Reconfig reconfig ->
+                reconfigure(connection, header, RequestHeader.body(frame), reconfig);
         }
         backpressure.limit(connection);
     }
@@ -213,28 +208,29 @@ final class RequestRouter {
 
     /** Returns true for the requests that take effect without waiting for the deferred ones. */
     private static boolean mayPassReads(ClientRequest request) {
-        return switch (request.kind()) {
-            case WRITE, CLOSE_SESSION, SERVICE_CALL, RECONFIG, AUTH, SASL -> true;
-            case UNKNOWN,
-                    REFUSED,
-                    EXISTS,
-                    GET_DATA,
-                    GET_ACL,
-                    GET_CHILDREN,
-                    GET_ALL_CHILDREN_NUMBER,
-                    GET_EPHEMERALS,
-                    MULTI_READ,
-                    PING,
-                    SET_WATCHES,
-                    ADD_WATCH,
-                    CHECK_WATCHES,
-                    REMOVE_WATCHES,
-                    LIST_CHILDREN,
-                    LIST_DESCENDANTS,
-                    LIST_PAGE,
-                    CHECK,
-                    WHO_AM_I,
-                    SYNC -> false;
+        return switch (request) {
+            case ClientRequest.Write _,
+                    ClientRequest.CloseSession _,
+                    ClientRequest.ServiceCall _,
+                    ClientRequest.Reconfig _,
+                    ClientRequest.Auth _,
+                    ClientRequest.Sasl _ -> true;
+            case ClientRequest.Read _,
+                    ClientRequest.Ping _,
+                    ClientRequest.Unknown _,
+                    ClientRequest.Refused _,
+                    ClientRequest.GetAcl _,
+                    ClientRequest.GetAllChildrenNumber _,
+                    ClientRequest.GetEphemerals _,
+                    ClientRequest.MultiRead _,
+                    ClientRequest.SetWatches _,
+                    ClientRequest.AddWatch _,
+                    ClientRequest.CheckWatches _,
+                    ClientRequest.RemoveWatches _,
+                    ClientRequest.ListPage _,
+                    ClientRequest.Check _,
+                    ClientRequest.WhoAmI _,
+                    ClientRequest.Sync _ -> false;
         };
     }
 
@@ -417,7 +413,7 @@ final class RequestRouter {
     }
 
     private ReadBarrier barrierFor(ClientState connection, ClientRequest request) {
-        boolean isLeaseEnough = server.settings.reads() == ReadMode.LEASE && request.kind() != ClientRequest.Kind.SYNC;
+        boolean isLeaseEnough = server.settings.reads() == ReadMode.LEASE && !(request instanceof ClientRequest.Sync);
         return isLeaseEnough ? server.log.awaitLeasedRead(connection.id) : server.log.awaitRead(connection.id);
     }
 
@@ -480,10 +476,10 @@ final class RequestRouter {
             return;
         }
         ByteWriter out = replies.to(connection);
-        if (request.kind() == ClientRequest.Kind.UNKNOWN) {
+        if (request instanceof ClientRequest.Unknown) {
             ReplyEncoder.failed(out, xid, NO_ZXID, ErrorCode.UNIMPLEMENTED);
             clients.close(connection, CloseReason.UNKNOWN_OPERATION);
-        } else if (request.kind() == ClientRequest.Kind.CLOSE_SESSION) {
+        } else if (request instanceof ClientRequest.CloseSession) {
             ReplyEncoder.done(out, xid, state.zxid());
             clients.close(connection, CloseReason.SESSION_CLOSED);
         } else if (!reads.admits(connection, request)) {

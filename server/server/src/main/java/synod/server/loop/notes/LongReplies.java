@@ -30,7 +30,7 @@ public final class LongReplies {
     /** The last long reply to one address for one read. */
     public static final class Entry {
         private final Bytes address;
-        private final ClientRequest.Kind read;
+        private final Class<? extends ClientRequest> read;
         private final Bytes path;
         private long session;
         private int bytes;
@@ -38,7 +38,7 @@ public final class LongReplies {
         private boolean isRefused;
         private long refusedNanos;
 
-        private Entry(Bytes address, ClientRequest.Kind read, Bytes path) {
+        private Entry(Bytes address, Class<? extends ClientRequest> read, Bytes path) {
             this.address = address;
             this.read = read;
             this.path = path;
@@ -53,7 +53,7 @@ public final class LongReplies {
             return bytes;
         }
 
-        public ClientRequest.Kind read() {
+        public Class<? extends ClientRequest> read() {
             return read;
         }
 
@@ -65,11 +65,11 @@ public final class LongReplies {
         /** Returns a part of a sentence that names the client, the read with this name of its znode, and the length. */
         public String text(String znode) {
             String subject = "the answer to a read of " + znode;
-            if (read == ClientRequest.Kind.GET_CHILDREN) {
+            if (read == ClientRequest.GetChildren.class) {
                 subject = "the list of the children of " + znode;
-            } else if (read == ClientRequest.Kind.MULTI_READ) {
+            } else if (read == ClientRequest.MultiRead.class) {
                 subject = "the answer to a multi read that begins with " + znode;
-            } else if (read == ClientRequest.Kind.GET_EPHEMERALS) {
+            } else if (read == ClientRequest.GetEphemerals.class) {
                 subject = "the list of its ephemeral znodes";
             }
             return "client at " + Paths.text(address) + " (session 0x" + Long.toHexString(session) + ") got " + subject
@@ -90,7 +90,7 @@ public final class LongReplies {
     public void onNote(Note note, long now) {
         if (note instanceof LongReply reply) {
             // Unlike a list, a value does not grow by itself.
-            if (reply.read() != ClientRequest.Kind.GET_DATA || reply.bytes() > LongReply.JAVA_MAX_BYTES) {
+            if (reply.read() != ClientRequest.GetData.class || reply.bytes() > LongReply.JAVA_MAX_BYTES) {
                 add(reply, now);
             }
         } else if (note instanceof ClientNote.ConnectionEnded ended && ended.reason() == null) {

@@ -18,7 +18,7 @@ final class LongRepliesTest {
     private void list(long session, int bytes) {
         replies.onNote(
                 new LongReply(
-                        session, Paths.of("10.0.0.7"), ClientRequest.Kind.GET_CHILDREN, Paths.of("/" + session), bytes),
+                        session, Paths.of("10.0.0.7"), ClientRequest.GetChildren.class, Paths.of("/" + session), bytes),
                 0);
     }
 
