@@ -63,18 +63,26 @@ final class LostConnectionTest {
         local.close();
     }
 
-    private static String done(String line, String servers) {
-        CommandRun run = CommandRun.of(List.of((line + " --timeout 1m --server " + servers).split(" ")));
+    private static CommandRun run(String line, String servers) {
+        return CommandRun.of(List.of((line + " --timeout 1m --server " + servers).split(" ")));
+    }
+
+    private static String succeeded(CommandRun run) {
         assertThat(run.code()).as(run::text).isZero();
         return run.text().replaceAll("synod: .*; reconnecting\n", "");
     }
 
     private String done(String line) {
-        return done(line, "127.0.0.1:" + port);
+        return succeeded(run(line, "127.0.0.1:" + port));
     }
 
     /** Runs a command through a relay that breaks the first connection in place of the reply to the nth request of a type. */
     private String doneWithLoss(String line, int type, int nth) throws IOException {
+        return succeeded(withLoss(line, type, nth, () -> {}));
+    }
+
+    /** @param other runs after the server has executed that request, and before the command learns of the loss */
+    private CommandRun withLoss(String line, int type, int nth, Runnable other) throws IOException {
         AtomicInteger untilLoss = new AtomicInteger(nth);
         try (ServerSocket relay = new ServerSocket(Ports.free(), 8, InetAddress.getLoopbackAddress())) {
             background(() -> {
@@ -88,12 +96,18 @@ final class LostConnectionTest {
                         }
                         return true;
                     }));
-                    background(() -> forward(server, client, frame -> !lostXids.contains(frame.getInt(0))));
+                    background(() -> forward(server, client, frame -> {
+                        boolean isLost = lostXids.contains(frame.getInt(0));
+                        if (isLost) {
+                            other.run();
+                        }
+                        return !isLost;
+                    }));
                 }
             });
-            String text = done(line, "127.0.0.1:" + relay.getLocalPort());
+            CommandRun run = run(line, "127.0.0.1:" + relay.getLocalPort());
             assertThat(untilLoss).hasValueLessThanOrEqualTo(0);
-            return text;
+            return run;
         }
     }
 
@@ -140,6 +154,43 @@ final class LostConnectionTest {
         done("create --parents /keeper/feature_flags");
         assertThat(doneWithLoss("delete -r /a", OpCode.DELETE, 100)).isEqualTo("deleted /a, 601 znodes\n");
         assertThat(done("ls /").lines()).doesNotContain("a");
+    }
+
+    @Test
+    void noRepeatDeletesWhatAnotherClientHasRecreated() throws Exception {
+        succeeded(withLoss("delete -r /a/n0", OpCode.REMOVE_RECURSIVE, 1, () -> done("create --parents /a/n0/new")));
+        assertThat(done("ls /a/n0")).isEqualTo("new\n");
+
+        Path file = Files.writeString(folder.resolve("export"), done("export /a/n1"));
+        done("create /a/n1/y");
+        succeeded(withLoss("import " + file + " --delete --apply", OpCode.DELETE, 1, () -> done("create /a/n1/y")));
+        assertThat(done("ls /a/n1").lines()).contains("y");
+
+        done("create --parents /keeper/feature_flags");
+        succeeded(withLoss("delete -r /a/n2/x", OpCode.DELETE, 1, () -> done("create /a/n2/x")));
+        assertThat(done("ls /a/n2")).isEqualTo("x\n");
+    }
+
+    @Test
+    void noRepeatOverwritesALaterWrite() throws Exception {
+        Path file = Files.writeString(folder.resolve("export"), done("export /a/n0/x"));
+        String apply = "import " + file + " --apply";
+        done("set /a/n0/x other");
+        CommandRun run = withLoss(apply, OpCode.SET_DATA, 1, () -> done("set /a/n0/x later"));
+        assertThat(run.code()).as(run::text).isEqualTo(3);
+        assertThat(done("get /a/n0/x")).startsWith("later");
+
+        done("acl /a/n0/x world:anyone:rwa");
+        run = withLoss(apply, OpCode.SET_ACL, 1, () -> done("acl /a/n0/x world:anyone:ra"));
+        assertThat(run.code()).as(run::text).isEqualTo(3);
+        assertThat(done("export /a/n0/x")).contains("world:anyone:ra\"");
+
+        succeeded(withLoss(
+                "acl /a/n1 world:anyone:cdrwa --recursive",
+                OpCode.SET_ACL,
+                1,
+                () -> done("acl /a/n1/x world:anyone:ra")));
+        assertThat(done("export /a/n1/x")).contains("world:anyone:ra\"");
     }
 
     @Test

@@ -51,7 +51,7 @@ final class SubtreeUpdate {
     private final Progress progress;
     private Map<String, Stat> stats = Map.of();
 
-    /** The znodes whose ACL this update has set, with its version afterwards. Only for a plan that is bound to a preview. */
+    /** The znodes whose ACL this update has set, with its version afterwards. */
     private final Map<String, Integer> ownAversions = new HashMap<>();
 
     private @Nullable ServerErrorException firstRefusal;
@@ -248,10 +248,7 @@ final class SubtreeUpdate {
     /** Returns the version that makes a step fail if another client is faster; -1 unless the plan is bound to a preview. */
     private int version(RestoreStep step) {
         Stat stat = stats.get(step.path());
-        if (seenCode.isEmpty()) {
-            return -1;
-        }
-        return switch (step.action()) {
+        int version = switch (step.action()) {
             case DELETE, SET -> Objects.requireNonNull(stat).version();
             case OPEN, ACL, CLOSE -> {
                 int aversion = ownAversions.getOrDefault(step.path(), stat == null ? 0 : stat.aversion());
@@ -260,6 +257,7 @@ final class SubtreeUpdate {
             }
             case CREATE, SEQUENCE -> -1;
         };
+        return seenCode.isEmpty() ? -1 : version;
     }
 
     /** Leaves out the subtrees that an earlier run can have completed, and then closed to this session. */
@@ -318,7 +316,7 @@ final class SubtreeUpdate {
                 firstRefusal = refused;
             }
         });
-        pipeline.confirming(new LostSteps(client, rights));
+        pipeline.confirming(new LostSteps(client, rights, stats, ownAversions));
         for (RestoreStep step : steps) {
             pipeline.send(step, (Call<Object>) call(step), step.znode().length());
         }

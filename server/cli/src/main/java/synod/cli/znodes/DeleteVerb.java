@@ -17,6 +17,7 @@ import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.server.json.Json;
 import synod.service.zookeeper.tree.SubtreeDeletion;
+import synod.tree.Stat;
 
 /** Implements {@code delete}, which deletes a znode, optionally with all znodes below it. */
 @Command(
@@ -116,16 +117,17 @@ public final class DeleteVerb implements Callable<Integer> {
                 return 0;
             }
             TreeWalk walk = new TreeWalk(client, new Progress(context, "znodes found"), TreeWalk.Order.UNSORTED);
-            walk.run(znode, each -> {});
+            @Nullable Stat[] seen = {null};
+            walk.run(znode, each -> seen[0] = each.depth() == 0 ? each.stat() : seen[0]);
             // The reply to the delete has no number. With this limit, it deletes no more znodes than the command
             // reports, and no subtree that the session may not read.
             int size = Math.toIntExact(walk.visited() - walk.unreadable());
-            // The request succeeds for a missing znode, so the pipeline may repeat it.
             Pipeline<String, Object> deletion = new Pipeline<>(client, (root, done, refused) -> {
                 if (refused != null) {
                     throw refused;
                 }
             });
+            deletion.confirming(root -> Pipeline.outcomeOfDelete(client, root, seen[0]));
             deletion.send(znode, Call.deleteRecursive(znode, size));
             deletion.finish();
             return size;
@@ -141,23 +143,21 @@ public final class DeleteVerb implements Callable<Integer> {
     private long deleteEach(Client client, String root) throws InterruptedException {
         long[] deleted = {0};
         ServerErrorException[] first = {null};
-        Pipeline<String, Object> pipeline = new Pipeline<>(client, (each, done, refused) -> {
+        Pipeline<TreeWalk.Znode, Object> pipeline = new Pipeline<>(client, (each, done, refused) -> {
             if (refused == null) {
                 deleted[0]++;
             } else if (refused.code() != ServerError.NO_NODE && first[0] == null) {
                 first[0] = refused;
             }
         });
-        pipeline.confirming((each, refused) -> refused.code() == ServerError.NO_NODE);
+        pipeline.confirming(each -> Pipeline.outcomeOfDelete(client, each.path(), each.stat()));
         TreeWalk walk = new TreeWalk(client, new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);
         try (EarlyEnd end = new EarlyEnd(context, () -> walk.visited() == 0 ? null : incomplete(deleted[0]))) {
             BottomUp.run(
                     walk,
                     root,
                     znode -> pipeline.send(
-                            znode.path(),
-                            Call.delete(znode.path(), -1),
-                            znode.path().length()));
+                            znode, Call.delete(znode.path(), -1), znode.path().length()));
             pipeline.finish();
             end.cancel();
         }

@@ -10,6 +10,7 @@ import synod.client.Call;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.tree.ErrorCode;
+import synod.tree.Stat;
 
 /**
  * Replaces the ACLs below a znode. Children come before their parent, because the new ACL may forbid listing it. The root stays as it is
@@ -37,7 +38,7 @@ final class DescendantAcls {
     long replace() throws InterruptedException {
         Pipeline<TreeWalk.Znode, Object> pipeline =
                 new Pipeline<>(context.client(), (znode, stat, error) -> onReply(error));
-        pipeline.confirming((znode, error) -> error.code() == ServerError.NO_AUTH && hasNewAcl(znode));
+        pipeline.confirming(this::outcome);
         TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);
         try (EarlyEnd end = new EarlyEnd(context, () -> walk.visited() == 0 ? null : incomplete())) {
             BottomUp.run(walk, root, znode -> {
@@ -67,13 +68,17 @@ final class DescendantAcls {
         return changed;
     }
 
-    /** The new ACL can refuse the repeat of the write that has set it, and reads too. The walk could still read the znode. */
-    private boolean hasNewAcl(TreeWalk.Znode znode) throws InterruptedException {
+    /** If another client has set an ACL or recreated the znode, its change counts as the later one. */
+    private Pipeline.Outcome outcome(TreeWalk.Znode znode) throws InterruptedException {
+        Stat seen = Objects.requireNonNull(znode.stat());
         try {
-            return context.client().call(Call.acl(znode.path())).stat().aversion()
-                    != Objects.requireNonNull(znode.stat()).aversion();
+            Stat now = context.client().call(Call.acl(znode.path())).stat();
+            return now.czxid() == seen.czxid() && now.aversion() == seen.aversion()
+                    ? Pipeline.Outcome.NOT_DONE
+                    : Pipeline.Outcome.DONE;
         } catch (ServerErrorException e) {
-            return e.code() == ServerError.NO_AUTH;
+            // The new ACL can refuse this read. The repeat shows any other error.
+            return e.code() == ServerError.NO_AUTH ? Pipeline.Outcome.DONE : Pipeline.Outcome.NOT_DONE;
         }
     }
 

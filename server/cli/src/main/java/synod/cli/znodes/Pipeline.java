@@ -2,7 +2,9 @@ package synod.cli.znodes;
 
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +13,13 @@ import synod.client.Client;
 import synod.client.NotConnectedException;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
+import synod.tree.Stat;
 
 /**
  * Sends many requests without waiting for each reply. Limits the number of open requests, and the bytes of their data.
  *
- * <p>After a lost connection or a refusal by a busy server, it repeats the unanswered requests in their order. So a write must be safe to
- * execute twice, and {@link #confirming} must recognize the refusal that its first execution causes.
+ * <p>After a lost connection or a refusal by a busy server, it repeats the unanswered requests in their order. A write without a
+ * reply may have been executed, and its repeat could then undo another client's work. So {@link #confirming} reads its znode first.
  *
  * @param <K> key that identifies a request
  * @param <T> type of the replies
@@ -31,7 +34,7 @@ public final class Pipeline<K, T> {
     private final Client client;
     private final Replies<K, T> replies;
     private final Deque<Pending> open = new ArrayDeque<>();
-    private Confirmation<K> confirmation = (key, refusal) -> false;
+    private @Nullable Confirmation<K> confirmation;
 
     private long openBytes;
 
@@ -44,14 +47,15 @@ public final class Pipeline<K, T> {
         final long bytes;
         CompletableFuture<? extends T> reply;
 
-        /** True if a server may have executed it without a reply. */
-        boolean isInDoubt;
-
         Pending(K key, Call<? extends T> call, long bytes) throws InterruptedException {
             this.key = key;
             this.call = call;
             this.bytes = bytes;
             this.reply = client.send(call);
+        }
+
+        T await() throws InterruptedException {
+            return Client.await(reply, ChronoUnit.FOREVER.getDuration());
         }
     }
 
@@ -61,10 +65,32 @@ public final class Pipeline<K, T> {
         void onReply(K key, @Nullable T reply, @Nullable ServerErrorException error);
     }
 
-    /** Resolves a write whose reply was lost, and whose repeat was refused. */
+    /** The state of a write whose reply was lost, as its znode shows it. */
+    public enum Outcome {
+        DONE,
+        /** The pipeline repeats the write. */
+        NOT_DONE,
+        /** Another client has changed the znode, or it is unreadable. The pipeline fails with the loss of the connection. */
+        UNKNOWN
+    }
+
+    /** Reads the znode of a write whose reply was lost. Without one, the requests must be safe to execute twice. */
     public interface Confirmation<K> {
-        /** Returns true if the znode is as the write would leave it. */
-        boolean isDone(K key, ServerErrorException refusal) throws InterruptedException;
+        Outcome outcome(K key) throws InterruptedException;
+    }
+
+    /**
+     * Returns the outcome of a delete. A znode that was created since is another one, and must stay.
+     *
+     * @param seen the Stat of the znode to delete; null if it was unreadable
+     */
+    public static Outcome outcomeOfDelete(Client client, String path, @Nullable Stat seen) throws InterruptedException {
+        try {
+            long created = client.call(Call.exists(path, false)).czxid();
+            return seen == null ? Outcome.UNKNOWN : created == seen.czxid() ? Outcome.NOT_DONE : Outcome.DONE;
+        } catch (ServerErrorException e) {
+            return e.code() == ServerError.NO_NODE ? Outcome.DONE : Outcome.UNKNOWN;
+        }
     }
 
     public Pipeline(Client client, Replies<K, T> replies) {
@@ -110,7 +136,7 @@ public final class Pipeline<K, T> {
         T reply = null;
         ServerErrorException refusal = null;
         try {
-            reply = Client.await(oldest.reply, ChronoUnit.FOREVER.getDuration());
+            reply = oldest.await();
         } catch (NotConnectedException e) {
             // A request that was not sent has already waited for a connection.
             if (!e.wasSent() || repeats == MAX_REPEATS) {
@@ -124,7 +150,7 @@ public final class Pipeline<K, T> {
                 repeatFailed();
                 return;
             }
-            refusal = oldest.isInDoubt && confirmation.isDone(oldest.key, e) ? null : e;
+            refusal = e;
         }
         open.removeFirst();
         openBytes -= oldest.bytes;
@@ -135,13 +161,28 @@ public final class Pipeline<K, T> {
     /** Also repeats the later requests that a server has refused, because they may have needed the oldest one. */
     private void repeatFailed() throws InterruptedException {
         repeats++;
+        List<Pending> failed = new ArrayList<>();
+        boolean isSynced = false;
         for (Pending each : open) {
             try {
-                Client.await(each.reply, ChronoUnit.FOREVER.getDuration());
-            } catch (NotConnectedException | ServerErrorException e) {
-                each.isInDoubt |= e instanceof NotConnectedException;
-                each.reply = client.send(each.call);
+                each.await();
+            } catch (ServerErrorException refused) {
+                failed.add(each);
+            } catch (NotConnectedException lost) {
+                if (confirmation != null && lost.wasSent() && !isSynced) {
+                    // The new server can be behind the one that took the writes.
+                    client.call(Call.sync("/"));
+                    isSynced = true;
+                }
+                switch (confirmation != null && lost.wasSent() ? confirmation.outcome(each.key) : Outcome.NOT_DONE) {
+                    case DONE -> each.reply = CompletableFuture.completedFuture(null);
+                    case NOT_DONE -> failed.add(each);
+                    case UNKNOWN -> throw lost;
+                }
             }
+        }
+        for (Pending each : failed) {
+            each.reply = client.send(each.call);
         }
     }
 }
