@@ -27,6 +27,7 @@ import synod.server.state.HealthPages;
  * @param allowsMonitor true if the whitelist has {@code mntr}
  * @param serverId the number of the server; null if it is standalone
  * @param cluster without its replaced logs; unknown if the server names none
+ * @param roomBytes the memory that is left for clients' data; {@link Long#MAX_VALUE} if the server names no figure
  * @param stoppedBy a reason why the server has no clients: other-ensemble, diverged, no-member, or null
  * @param outage the reason why clients cannot write there; null if there is none
  */
@@ -38,6 +39,7 @@ public record ServerPorts(
         boolean allowsMonitor,
         @Nullable Integer serverId,
         ClusterId cluster,
+        long roomBytes,
         @Nullable String stoppedBy,
         HealthPages.@Nullable Problem outage) {
     /** Value for a port that is not open. */
@@ -68,6 +70,7 @@ public record ServerPorts(
                 .forEach(parts -> fields.put(parts[0], parts[1]));
         String[] outage = fields.getOrDefault("outage", "").split(" ", 2);
         String id = fields.getOrDefault("serverId", "");
+        String room = fields.getOrDefault("roomBytes", "");
         return port(fields, "clientPort") == NONE
                 ? null
                 : new ServerPorts(
@@ -78,6 +81,7 @@ public record ServerPorts(
                         "true".equals(fields.get("mntr")),
                         id.matches("[0-9]{1,9}") ? Integer.valueOf(id) : null,
                         cluster(fields),
+                        room.matches("[0-9]{1,18}") ? Long.parseLong(room) : Long.MAX_VALUE,
                         fields.get("stoppedBy"),
                         outage.length == 2
                                 ? new HealthPages.Problem(

@@ -126,6 +126,7 @@ final class SubtreeUpdate {
         long code = PlanCode.of(changes, stats);
         requireSeen(changes, code);
         checkDeletes(changes, isApplied);
+        MemoryCheck.run(context, plan.addedBytes(), isApplied);
         if (!isJson) {
             changes.forEach(step -> context.out().line(word(step) + " " + HumanText.inline(step.path())));
             context.out().flush();

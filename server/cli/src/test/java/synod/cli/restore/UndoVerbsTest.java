@@ -447,7 +447,9 @@ final class UndoVerbsTest {
     void nothingIsWrittenIfTheDataDoesNotFitIntoTheMemory(boolean deletes) throws Exception {
         Server server = alone("one", "synod.memory.dataMiB=4");
         Client client = context(server, SUPER).client();
-        long full = fill(client, "/a");
+        fill(client, "/a");
+        Path export = Files.writeString(folder.resolve("export"), run(server, SUPER, ExportVerb::new, "/a"));
+        long full = send(client, Call.set("/a", null, -1)).mzxid();
         for (int i = 0; i < LARGE_VALUES; i++) {
             if (deletes) {
                 send(client, Call.delete("/a/" + i, -1));
@@ -468,6 +470,9 @@ final class UndoVerbsTest {
         assertThat(run(1, server, SUPER, UndoVerb::new, (undo + " --apply").split(" ", -1)))
                 .contains("nothing was written", "memory limit");
         assertThat(run(1, server, SUPER, RestoreVerb::new, (restore + " --apply").split(" ", -1)))
+                .contains("nothing was written", "memory limit");
+        assertThat(run(server, SUPER, ImportVerb::new, export.toString())).contains("--apply will be refused");
+        assertThat(run(1, server, SUPER, ImportVerb::new, export.toString(), "--apply"))
                 .contains("nothing was written", "memory limit");
         assertThat(send(client, Call.count("/a"))).isEqualTo(deletes ? 0 : LARGE_VALUES);
         assertThat(run(server, SUPER, HistoryVerb::new, "/a")).doesNotContain("restore", "undo");

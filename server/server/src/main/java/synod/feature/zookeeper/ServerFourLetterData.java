@@ -440,6 +440,10 @@ public final class ServerFourLetterData implements FourLetterData {
             lines.add("cluster=" + Long.toHexString(replica.cluster().id()));
             lines.add("timeline=" + replica.cluster().timeline());
         }
+        if (replica != null) {
+            ClientMemory.Use data = replica.figures().memory().data();
+            lines.add("roomBytes=" + Math.max(0, data.limitBytes() - data.bytes()));
+        }
         if (overview.valueOf(Overview.Fact.OUTAGE) instanceof String outage) {
             lines.add("outage=" + outage);
         }

@@ -21,6 +21,7 @@ public final class RestorePlan {
     private final Map<Stage, List<RestoreStep>> stages = new EnumMap<>(Stage.class);
     private final List<KeptZnode> kept = new ArrayList<>();
     private @Nullable String forbidden;
+    private long addedBytes;
 
     /**
      * Compares two states of a subtree. A client cannot read the lifetime of a znode, so an existing one keeps its own.
@@ -46,6 +47,11 @@ public final class RestorePlan {
             @Override
             public void onForbidden(String path) {
                 forbidden = path;
+            }
+
+            @Override
+            public void onGrowth(long bytes) {
+                addedBytes += bytes;
             }
         });
         Stream.concat(saved.keySet().stream(), present.keySet().stream())
@@ -80,6 +86,11 @@ public final class RestorePlan {
                 .sorted(Comparator.comparing(RestoreStep::action)
                         .thenComparing(RestoreStep::path, PathKeys.PARENTS_FIRST))
                 .toList();
+    }
+
+    /** Returns an estimate of the memory that the steps add, without ACLs. It is negative if they free memory. */
+    public long addedBytes() {
+        return addedBytes;
     }
 
     /** Returns the znodes that stay different because of ephemeral znodes. */
