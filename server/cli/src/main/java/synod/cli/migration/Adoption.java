@@ -69,10 +69,11 @@ final class Adoption {
         if (!Files.isWritable(PackageLayout.UNITS)) {
             throw new StoppedException("run this command as root");
         }
-        if (Files.exists(PLAN)) {
+        AdoptionPlan interrupted = Files.exists(PLAN) ? AdoptionPlan.parse(Files.readString(PLAN)) : null;
+        if (interrupted != null && !stillRuns(interrupted)) {
             out.println("An earlier run was interrupted." + (isDryRun ? " Run it again." : " Continuing."));
             if (!isDryRun) {
-                carryOut(AdoptionPlan.parse(Files.readString(PLAN)));
+                carryOut(interrupted);
             }
             return;
         }
@@ -99,6 +100,11 @@ final class Adoption {
                 awaitServing(access, record.address());
             }
         }
+    }
+
+    /** An adoption that has not stopped the former service starts over, because that stop needs the checks and the turn again. */
+    private boolean stillRuns(AdoptionPlan plan) throws IOException, InterruptedException {
+        return !plan.hasFiles() && !plan.unit().equals(PackageLayout.UNIT) && isActive(plan.unit());
     }
 
     private AdoptionPlan afterTakeover(TakeoverRecord record) throws IOException {
