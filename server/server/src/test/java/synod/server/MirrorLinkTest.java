@@ -26,6 +26,7 @@ import synod.server.http.AdminRole;
 import synod.server.http.TokenFile;
 import synod.server.security.SelfMade;
 import synod.testkit.Await;
+import synod.testkit.Ports;
 
 /** Tests of the link between running servers, and of the commands for mirrors. */
 @Tag("full")
@@ -277,6 +278,17 @@ final class MirrorLinkTest extends ShippingTestCase {
         assertThat(get(mirror, "/commands/mirrors")).contains("\"ephemerals\" : 0");
         assertThat(client(mirror).call(Call.exists("/app", false)))
                 .isEqualTo(client(source).call(Call.exists("/app", false)));
+    }
+
+    @Test
+    void switchNeedsASourceThatIsKnownToSendItsLockFiles() throws Exception {
+        Server mirror = single("b", "");
+        login("unused");
+        add(mirror, "", Ports.free());
+
+        String order = "mirror_promote?name=main&step=switch";
+        assertThat(command(mirror, order)).contains("could lose the lock files");
+        assertThat(command(mirror, order + "&accept_lock_loss=true")).contains("no complete copy yet");
     }
 
     @Test

@@ -337,7 +337,8 @@ public final class MirrorVerb {
             if (!acceptsLockLoss) {
                 client.checkLockFiles(name);
             }
-            client.run("mirror_promote", Map.of("name", name, "step", "switch"));
+            // The server knows only its link, so it would also refuse an old source that has no lock files.
+            client.run("mirror_promote", Map.of("name", name, "step", "switch", "accept_lock_loss", "true"));
             client.awaitPromotion(name);
         });
     }

@@ -110,10 +110,10 @@ final class MirrorCommands {
                         "Makes this ensemble read-only, or ends all fences",
                         handler(MirrorCommands::fence)),
                 Route.of(
-                        "mirror_promote name=a step=cancel position=f3a9c1d0:0x5",
+                        "mirror_promote name=a step=cancel position=f3a9c1d0:0x5 accept_lock_loss=false",
                         RouteRole.ADMIN,
                         "Promotes a mirror: switch, drain, as_it_is or cancel",
-                        handler(MirrorCommands::promote)));
+                        handler(this::promote)));
     }
 
     private AdminCommand.Handler handler(Function<AdminArguments, Action> parser) {
@@ -270,10 +270,20 @@ final class MirrorCommands {
                 : (replica, then) -> replica.mirrors().fence(result(then));
     }
 
-    private static Action promote(AdminArguments arguments) {
+    private Action promote(AdminArguments arguments) {
         String name = arguments.text("name");
         String step = arguments.word("step", "switch", "drain", "as_it_is", "cancel");
         if (step.equals("switch")) {
+            boolean acceptsLockLoss = arguments.flag("accept_lock_loss", false);
+            Action switchover = unless(
+                    name,
+                    mirror -> !acceptsLockLoss
+                            && mirror.config().filter().isWhole()
+                            && !mirror.config().isApache()
+                            && !sourceSendsLockFiles.getAsBoolean(),
+                    "has not reached a source of 0.5 or newer from this server, so a switch could lose the lock files and ACLs. Use synod mirror switch"
+                            + " of this release, which asks the source, or add accept_lock_loss=true",
+                    (replica, then) -> replica.mirrors().promote(name, result(then)));
             // Such a switch would fail only after it has applied the changes that wait for their delay.
             return unless(
                     name,
@@ -282,7 +292,7 @@ final class MirrorCommands {
                                     && (mirror.io().state() == IoState.CONNECTING
                                             || mirror.io().state() == IoState.REFUSED)),
                     "has no link to its source: see synod mirror status. If the source is lost, use synod mirror promote",
-                    (replica, then) -> replica.mirrors().promote(name, result(then)));
+                    switchover);
         }
         if (step.equals("cancel")) {
             return (replica, then) -> replica.mirrors().cancel(name, result(then));
