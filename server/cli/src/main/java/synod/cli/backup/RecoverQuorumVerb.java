@@ -19,6 +19,7 @@ import synod.cli.admin.LossConsent;
 import synod.cli.client.Durations;
 import synod.cli.output.Table;
 import synod.kernel.JsonPart;
+import synod.service.mirror.state.ShippingState;
 
 /** Implements {@code synod recover quorum}, which lets a running server start a new timeline with its copy of the data. */
 @Command(
@@ -144,6 +145,11 @@ final class RecoverQuorumVerb implements Callable<Integer> {
             out.printf(
                     "Clients are served only after these mirrors have connected: %s.%nIf one of them was promoted, it fences this ensemble.%n%n",
                     String.join(", ", preview.at("mirrors").texts()));
+            preview.at("mirrors").texts().stream()
+                    .filter(ShippingState::isOldSource)
+                    .forEach(id -> out.printf(
+                            "%s stands for the old source, and never connects. If that site has not taken over again, apply the second code.%n%n",
+                            id));
         }
         out.printf(
                 "FIRST WIPE OR FENCE %s.%nA quorum of them would go on serving the old timeline.%n%n",

@@ -259,7 +259,7 @@ final class MirrorText {
 
     private void waiting(String mirror) {
         if (ShippingState.isOldSource(mirror)) {
-            row("WAITING", "because the old source may have taken over again since the backup");
+            row("WAITING", "because the old source may have taken over again since this data was written");
             row("", "If it has not, run synod mirror forget " + mirror + ".");
         } else {
             row("WAITING", "for the mirror " + mirror + ", which may have taken over by a promotion or a switchover");

@@ -101,7 +101,7 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
     /** An operator who reverses the replication too early would leave no site writable with {@code --replace}. */
     private String overwriteRefusal(Bytes root) {
         String effect = "the mirror would overwrite the znodes that this ensemble has at " + Paths.text(root);
-        List<String> followers = state.mirrorsToAwait();
+        List<String> followers = state.isFrozen() ? List.of() : state.promotableMirrors();
         return followers.isEmpty()
                 ? effect + ". If you want that, save them with synod backup save, and add --replace"
                 : effect + ", and this ensemble is the source of " + String.join(", ", followers)

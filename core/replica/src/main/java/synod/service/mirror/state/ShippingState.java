@@ -147,11 +147,11 @@ public final class ShippingState {
 
     /** Returns the ids of the mirrors for which this state would wait after a recovery or a restore. */
     public List<String> mirrorsToAwait() {
-        return isFrozen() ? List.of() : promotableMirrors();
+        return isFrozen() ? List.of() : possibleSuccessors();
     }
 
     /** Returns the ids of the mirrors that may be promoted without this state knowing it. */
-    private List<String> promotableMirrors() {
+    List<String> promotableMirrors() {
         Stream<String> known = subscribers.values().stream()
                 .filter(Subscriber::isMirror)
                 .map(Subscriber::id)
@@ -163,8 +163,8 @@ public final class ShippingState {
     }
 
     /**
-     * Returns the ids for which a seed of this state waits. The old source of a promoted ensemble may have followed it and taken over again
-     * since the backup. Until it has followed, its id is unknown, so the subscriber for the failback stands for it.
+     * Returns the ids for which a recovery or a seed of this state waits. The old source of a promoted ensemble may have followed it and taken over again
+     * since this state. Until it has followed, its id is unknown, so the subscriber for the failback stands for it.
      */
     public List<String> possibleSuccessors() {
         List<String> known = promotableMirrors();

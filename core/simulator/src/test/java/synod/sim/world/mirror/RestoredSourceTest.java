@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.MemoryDisk;
 import synod.replica.EnsembleSeed.Options;
 import synod.replica.StoppedServer;
+import synod.replica.log.LogApplier;
 import synod.service.leaps.Leaps;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.MirrorPhase;
@@ -223,6 +224,20 @@ final class RestoredSourceTest {
         assertThat(Stream.of(Options.DEFAULT, Options.CLONE, new Options(false, true, 1L << 55))
                         .map(options -> SiteBackups.describe(backup, options).identity()))
                 .doesNotHaveDuplicates();
+    }
+
+    /** The old source may have followed the promoted site, and taken over again, after this disk's last write. */
+    @Test
+    void recoveredSuccessorWaitsForItsOldSource() {
+        pair.follow(WHOLE);
+        pair.cut();
+        pair.promoteWithLoss();
+
+        SiteBackups.save(pair.mirror, stopped -> {
+            LogApplier recovered = stopped.recoverWithoutSessions(stopped.lastAccepted(), true, 1);
+            assertThat(stopped.zookeeper().shipping().awaitedMirrors()).containsExactly("way-back");
+            return recovered;
+        });
     }
 
     @Test
