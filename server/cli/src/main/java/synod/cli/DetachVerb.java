@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.cli.admin.LossConsent;
-import synod.feature.migration.DetachCommand;
+import synod.cli.backup.DetachCommand;
 import synod.server.files.FolderOwner;
 
 /** Implements {@code synod detach}, which turns a stopped voter into a single server. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import synod.feature.migration.DetachCommand;
+import synod.cli.backup.DetachCommand;
 import synod.it.audit.Load;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;

@@ -2,8 +2,7 @@ package synod.cli.backup;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
-import synod.feature.backup.TreeDifference;
-import synod.feature.backup.TreeDifference.Change;
+import synod.cli.backup.TreeDifference.Change;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.TreeRows;

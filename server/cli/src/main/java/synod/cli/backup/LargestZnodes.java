@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.stream.Stream;
-import synod.feature.backup.ZnodeVisit;
 import synod.kernel.Bytes;
 import synod.server.api.JsonObject;
 import synod.service.zookeeper.tree.Tree;

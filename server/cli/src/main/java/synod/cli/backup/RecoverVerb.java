@@ -20,8 +20,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.admin.LossConsent;
 import synod.cli.output.JsonOption;
-import synod.feature.backup.TreeDifference;
-import synod.feature.backup.TreeSummary;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.StoppedFolder;
 import synod.kernel.Bytes;

@@ -20,7 +20,6 @@ import picocli.CommandLine.Spec;
 import synod.cli.output.JsonOption;
 import synod.cli.output.JsonText;
 import synod.cli.output.SizeTable;
-import synod.feature.backup.TreeDifference;
 import synod.feature.migration.LossPolicy;
 import synod.feature.migration.RunningZooKeeper;
 import synod.feature.migration.SavedState;

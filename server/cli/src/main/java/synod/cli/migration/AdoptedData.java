@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import synod.cli.migration.AdoptionPlan.Move;
 import synod.cli.service.PackageLayout;
-import synod.feature.migration.StoppedException;
 import synod.server.data.ApacheInstallation;
 import synod.server.data.ApachePlaces;
 import synod.server.data.PrivateTmp;

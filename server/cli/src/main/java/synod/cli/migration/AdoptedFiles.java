@@ -17,7 +17,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import synod.cli.service.PackageLayout;
-import synod.feature.migration.StoppedException;
 import synod.server.config.PropertiesText;
 import synod.server.data.ApachePlaces;
 import synod.server.files.DurableFile;

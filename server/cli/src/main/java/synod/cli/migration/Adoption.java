@@ -18,7 +18,6 @@ import synod.cli.client.ConnectionOptions;
 import synod.cli.service.PackageLayout;
 import synod.client.NotConnectedException;
 import synod.client.Servers;
-import synod.feature.migration.StoppedException;
 import synod.server.config.PropertiesText;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;

@@ -14,7 +14,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.cli.service.JavaWords;
 import synod.client.text.TypedText;
-import synod.feature.migration.StoppedException;
 import synod.server.config.ReleaseDefaults;
 
 /**

@@ -13,7 +13,6 @@ import synod.client.NotConnectedException;
 import synod.client.Servers;
 import synod.client.Transport;
 import synod.client.text.FourLetterCommand;
-import synod.feature.migration.LiveEnsemble;
 import synod.feature.migration.LiveServer;
 import synod.kernel.JsonPart;
 import synod.server.json.JsonReader;

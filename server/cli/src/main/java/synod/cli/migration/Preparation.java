@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import synod.client.Servers;
 import synod.client.tls.TlsConfigurationException;
 import synod.feature.migration.ServerReplacement;
-import synod.feature.migration.StoppedException;
 import synod.feature.migration.TrialLoad;
 import synod.feature.migration.VoterFolder;
 import synod.kernel.HostPort;

@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import synod.feature.migration.StoppedException;
 
 /** Runs other programs. Their output goes to a file, because a daemon that they start would keep a pipe open. */
 final class ProgramRun {

@@ -3,7 +3,6 @@ package synod.cli.migration;
 import picocli.CommandLine.Option;
 import synod.cli.client.Durations;
 import synod.cli.client.UsageException;
-import synod.feature.migration.ReplacementStep;
 
 /** Options for the watch on the clients after a server was replaced. */
 final class StepOptions {

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import synod.feature.migration.StoppedException;
 import synod.server.files.DurableFile;
 
 /**

@@ -14,8 +14,6 @@ import synod.cli.output.HumanText;
 import synod.client.NotConnectedException;
 import synod.client.Servers;
 import synod.feature.migration.LiveServer;
-import synod.feature.migration.RollingReplacement;
-import synod.feature.migration.StoppedException;
 import synod.feature.migration.SwitchPause;
 import synod.journal.JournalSettings;
 import synod.kernel.JsonPart;

@@ -16,7 +16,6 @@ import synod.cli.client.StateFolder;
 import synod.cli.client.UsageException;
 import synod.cli.service.JavaWords;
 import synod.client.text.TypedText;
-import synod.feature.migration.StoppedException;
 import synod.server.files.DurableFile;
 
 /**

@@ -13,7 +13,6 @@ import synod.client.NotConnectedException;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
-import synod.feature.migration.StoppedException;
 import synod.tree.Stat;
 
 /**

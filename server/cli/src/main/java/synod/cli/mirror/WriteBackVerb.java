@@ -28,7 +28,6 @@ import synod.client.NotConnectedException;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
-import synod.feature.mirror.WriteBack;
 import synod.service.mirror.state.Position;
 
 /** Implements {@code synod mirror write-back}, which keeps the old ensemble of ZooKeeper up to date after a switch. */

@@ -32,7 +32,6 @@ import synod.feature.doctor.DoctorCommand;
 import synod.feature.doctor.DoctorReport;
 import synod.feature.doctor.EnsembleChecks.DoctorAnswer;
 import synod.feature.doctor.FindingKind;
-import synod.feature.doctor.KubernetesChecks;
 import synod.feature.doctor.LocalMachine;
 import synod.kernel.HostPort;
 import synod.replica.members.list.ServerLine;

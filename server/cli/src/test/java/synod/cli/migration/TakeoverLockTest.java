@@ -13,7 +13,6 @@ import picocli.CommandLine;
 import synod.cli.LocalServers;
 import synod.cli.client.ConnectionOptions;
 import synod.client.Servers;
-import synod.feature.migration.StoppedException;
 import synod.testkit.Relay;
 import synod.testkit.ZooCfg;
 

@@ -24,7 +24,7 @@ public record Fix(Action action, String text) {
         return new Fix(Action.REMOVE, key);
     }
 
-    static Fix run(String command) {
+    public static Fix run(String command) {
         return new Fix(Action.RUN, command);
     }
 }

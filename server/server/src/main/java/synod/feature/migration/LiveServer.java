@@ -19,7 +19,7 @@ public record LiveServer(
         Servers.Address address, int id, String role, String version, long znodes, Map<String, Long> figures) {
     private static final String SYNOD = "-synod-";
 
-    LiveServer withId(int otherId) {
+    public LiveServer withId(int otherId) {
         return new LiveServer(address, otherId, role, version, znodes, figures);
     }
 
@@ -51,7 +51,7 @@ public record LiveServer(
     }
 
     /** Returns true if it can read several znodes with one request. */
-    boolean hasMultiRead() {
+    public boolean hasMultiRead() {
         return isSynod() || !version.matches("3\\.[0-5]\\..*");
     }
 

@@ -32,6 +32,9 @@ import synod.service.zookeeper.tree.Tree;
 
 /** Commands that switch the protocol of the ensemble. {@code bin/synod migrate} uses them. */
 final class MigrationCommands {
+    /** A server reports this many of the newest expired sessions. */
+    private static final int NAMED_SESSIONS = 5;
+
     private static final Logger log = LoggerFactory.getLogger("synod");
     private static final List<String> PROTOCOLS = List.of("paxos", "zab");
     private static final long MIB = 1 << 20;
@@ -163,7 +166,7 @@ final class MigrationCommands {
                     "last_expired_sessions",
                     node.sessionHistory().ends().stream()
                             .filter(SessionEnd::isExpired)
-                            .limit(ClientTrouble.NAMED_SESSIONS)
+                            .limit(NAMED_SESSIONS)
                             .map(end -> "0x" + Long.toHexString(end.session()))
                             .toList());
         }

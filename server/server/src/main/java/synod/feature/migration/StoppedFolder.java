@@ -60,7 +60,7 @@ public record StoppedFolder(int server, StoppedServer content, boolean isOldCopy
     }
 
     /** Reads a folder that no server uses. */
-    static StoppedFolder readLocked(DataPaths paths) throws TransferException {
+    public static StoppedFolder readLocked(DataPaths paths) throws TransferException {
         Path root = paths.root();
         int server = number(root.resolve("format"));
         JournalSettings defaults = JournalSettings.defaults();

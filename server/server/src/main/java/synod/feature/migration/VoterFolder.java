@@ -35,6 +35,11 @@ import synod.zab.Zxid;
  * @param logDirectory its {@code dataLogDir}, or {@code dataDir} if it has none
  */
 public record VoterFolder(Path dataDirectory, Path logDirectory) {
+    /** The reason against releases of Apache ZooKeeper outside 3.5 to 3.10, with the ways that work. It continues a sentence. */
+    public static final String NO_COMMON_ENSEMBLE =
+            "only 3.5 to 3.10 can share an ensemble with Synod. Move to a new ensemble with"
+                    + " synod mirror add --zookeeper (docs/move/with-a-mirror.md), or stop the ensemble and use synod snapshot import";
+
     private static final String VERSION = "version-2";
     private static final String CURRENT = "currentEpoch";
     private static final String ACCEPTED = "acceptedEpoch";
@@ -109,7 +114,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
     }
 
     private static TransferException ofOldRelease(String evidence) {
-        return new TransferException(evidence + ", and " + ApacheRelease.NO_COMMON_ENSEMBLE
+        return new TransferException(evidence + ", and " + NO_COMMON_ENSEMBLE
                 + ". If this server runs 3.5 or newer, move the directory version-2 away while all other servers run:"
                 + " this one then copies their data");
     }

@@ -15,8 +15,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.Adler32;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.feature.backup.TreeDifference;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.migration.files.ZooKeeperImport;
@@ -35,12 +37,14 @@ import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.StoredZnode;
 import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.TreeExport;
 import synod.service.zookeeper.tree.TreeRows;
 import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.service.zookeeper.tree.Znode;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
 import synod.tree.Paths;
+import synod.tree.Stat;
 import synod.tree.Txn;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.OrderedTransaction;
@@ -102,10 +106,34 @@ final class SavedStateTest {
         }
     }
 
+    /** Returns the znodes that only one of the states has in this form. */
     private static List<String> differences(ZooKeeperState one, ZooKeeperState other) {
-        List<String> found = new ArrayList<>();
-        TreeDifference.between(one, other, Paths.ROOT, difference -> found.add(difference.toString()));
-        return found;
+        List<String> first = znodes(one.tree());
+        List<String> second = znodes(other.tree());
+        return Stream.concat(first.stream(), second.stream())
+                .filter(znode -> first.contains(znode) != second.contains(znode))
+                .toList();
+    }
+
+    /** Leaves out the members, because each ensemble has its own. */
+    private static List<String> znodes(Tree tree) {
+        List<String> all = new ArrayList<>();
+        Map<Long, List<Acl>> acls = new TreeMap<>();
+        TreeExport.write(tree, new TreeExport.Sink() {
+            @Override
+            public void onAccessList(long number, List<Acl> list) {
+                acls.put(number, list);
+            }
+
+            @Override
+            public void onZnode(Bytes path, @Nullable Bytes data, long list, Stat stat, int creates, long lifetime) {
+                if (!path.equals(Paths.CONFIG)) {
+                    String content = data == null ? "null" : Arrays.toString(data.toArray());
+                    all.add(Paths.text(path) + " " + content + " " + acls.get(list) + " " + stat);
+                }
+            }
+        });
+        return all;
     }
 
     /** Items 82 and 84: all fields survive both directions. */
@@ -376,21 +404,6 @@ final class SavedStateTest {
                 .isEqualTo("abcabcabcabc");
         ByteBuffer before = ByteBuffer.wrap(new byte[] {12, 2 | 8 << 2, 3, 0});
         assertThatThrownBy(() -> SnappyBlocks.decompress(before)).hasMessageContaining("before its start");
-    }
-
-    /** Item 89. */
-    @Test
-    void differencesNameTheChangedFields() throws Exception {
-        ZooKeeperState before = state(transactions());
-        List<Bytes> more = new ArrayList<>(transactions());
-        Txn set = new Txn.SetData(5, 2_000, Paths.of("/a/null"), bytes("new"), 1);
-        more.add(TransactionCodec.encode(new OrderedTransaction(0, 1, 5, 2_000, OpCode.SET_DATA, 0, set)));
-        assertThat(differences(before, state(more)))
-                .containsExactly(new TreeDifference(
-                                TreeDifference.Change.CHANGED,
-                                Paths.of("/a/null"),
-                                List.of("data", "mzxid", "mtime", "version"))
-                        .toString());
     }
 
     @Test

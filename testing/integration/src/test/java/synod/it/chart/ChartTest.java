@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.feature.doctor.KubernetesChecks;
+import synod.cli.status.KubernetesChecks;
 import synod.server.json.JsonReader;
 
 /** Items 103 and 104: the output of the chart. With {@code -Dsynod.rewrite=true} the test writes the kept files. */

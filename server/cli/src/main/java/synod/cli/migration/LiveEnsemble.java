@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +15,7 @@ import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
 import synod.client.Transport;
+import synod.feature.migration.LiveServer;
 import synod.kernel.JsonPart;
 
 /** A session with each server of an ensemble, which may run Apache ZooKeeper or Synod. */

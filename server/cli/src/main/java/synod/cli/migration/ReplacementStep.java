@@ -1,10 +1,11 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 import synod.client.NotConnectedException;
 import synod.client.Servers;
+import synod.feature.migration.LiveServer;
 import synod.kernel.JsonPart;
 
 /** Judges the replacement of one server: all servers must serve the same znodes, and the clients must keep their sessions. */

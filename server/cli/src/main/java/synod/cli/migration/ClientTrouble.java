@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import java.util.HashMap;
 import java.util.List;
@@ -13,9 +13,6 @@ import synod.kernel.JsonPart;
  * leave a server when it is replaced, and come back only when the next one is.
  */
 final class ClientTrouble {
-    /** A server reports this many of the newest expired sessions. */
-    static final int NAMED_SESSIONS = 5;
-
     private final int tolerated;
     private final Map<String, JsonPart> before = new HashMap<>();
     private final Map<String, Long> failedLogins = new TreeMap<>();

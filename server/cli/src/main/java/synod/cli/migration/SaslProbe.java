@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import java.io.DataInputStream;
 import java.io.EOFException;

@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.cli.backup;
 
 import java.util.ArrayList;
 import java.util.List;

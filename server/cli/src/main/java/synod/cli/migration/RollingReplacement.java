@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -8,6 +8,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import synod.feature.migration.LiveServer;
+import synod.feature.migration.ServerReplacement;
+import synod.feature.migration.SwitchPause;
 import synod.kernel.NodeId;
 import synod.replica.members.MemberPolicy;
 import synod.server.config.ServerConfiguration;

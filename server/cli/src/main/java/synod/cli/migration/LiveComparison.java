@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import java.io.PrintWriter;
 import java.util.ArrayDeque;
@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import synod.client.Client;
 import synod.client.ServerError;
+import synod.feature.migration.LiveServer;
 
 /**
  * Compares the answers of all servers for each znode, while clients write. Answers that differ are asked for again: from the

@@ -1,4 +1,4 @@
-package synod.feature.mirror;
+package synod.cli.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

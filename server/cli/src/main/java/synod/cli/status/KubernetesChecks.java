@@ -1,9 +1,14 @@
-package synod.feature.doctor;
+package synod.cli.status;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.feature.doctor.CheckArea;
+import synod.feature.doctor.DoctorFinding;
+import synod.feature.doctor.DoctorReport;
+import synod.feature.doctor.FindingKind;
+import synod.feature.doctor.Fix;
 import synod.kernel.JsonPart;
 import synod.server.files.ShellWord;
 

@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import synod.cli.migration.LiveComparison.View;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
-import synod.feature.migration.LiveComparison.View;
 import synod.kernel.Bytes;
 
 /**

@@ -1,8 +1,9 @@
-package synod.feature.migration;
+package synod.cli.backup;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import synod.feature.migration.StoppedFolder;
 import synod.journal.DiskFailureException;
 import synod.journal.JournalSettings;
 import synod.journal.UnusableFormatException;

@@ -1,4 +1,4 @@
-package synod.feature.mirror;
+package synod.cli.mirror;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 /** A move must not continue. The message is for the user. */
 public final class StoppedException extends RuntimeException {

@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import synod.feature.migration.LiveServer;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
 import synod.server.config.ReleaseDefaults;

@@ -1,16 +1,12 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import synod.feature.migration.VoterFolder;
 
 /** A release of Apache ZooKeeper, and its fitness for one ensemble with Synod. All numbers are 0 for an unknown release. */
 record ApacheRelease(int major, int minor, int patch) {
-    /** The reason against other releases, with the ways that work. It continues a sentence. */
-    static final String NO_COMMON_ENSEMBLE =
-            "only 3.5 to 3.10 can share an ensemble with Synod. Move to a new ensemble with"
-                    + " synod mirror add --zookeeper (docs/move/with-a-mirror.md), or stop the ensemble and use synod snapshot import";
-
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.(\\d{1,4})");
 
     /** Reads a version as {@code srvr} shows it. */
@@ -28,7 +24,7 @@ record ApacheRelease(int major, int minor, int patch) {
     @Nullable
     String problem() {
         if (major != 3 || minor < 5 || minor > 10) {
-            return "and " + NO_COMMON_ENSEMBLE;
+            return "and " + VoterFolder.NO_COMMON_ENSEMBLE;
         }
         // Their transactions and TTLs were not final.
         return minor == 5 && patch < 5 ? "which is an alpha or beta release. Upgrade to 3.5.10 first" : null;

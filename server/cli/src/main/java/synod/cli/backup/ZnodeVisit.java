@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.cli.backup;
 
 import java.util.List;
 import java.util.function.Consumer;

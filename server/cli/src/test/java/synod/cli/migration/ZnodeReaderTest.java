@@ -1,27 +1,32 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.cli.LocalServers;
+import synod.cli.migration.LiveComparison.View;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.CreateOptions;
 import synod.client.ServerError;
-import synod.client.Servers;
-import synod.client.Transport;
-import synod.feature.migration.LiveComparison.View;
-import synod.server.ServersTestCase;
 
 /** Tests that reads in groups give the answers that single reads give. */
-final class ZnodeReaderTest extends ServersTestCase {
+final class ZnodeReaderTest {
+    @AutoClose
+    private final LocalServers servers = new LocalServers();
+
     @Test
-    void groupsGiveTheAnswersOfSingleReads() throws IOException, InterruptedException {
-        Servers server = Servers.parse("127.0.0.1:" + alone("").clientPort());
-        try (Client client = Client.connect(server, Transport.PLAIN, 30_000, List.of(), LiveEnsemble.NO_EVENTS)) {
+    void groupsGiveTheAnswersOfSingleReads(@TempDir Path folder) throws IOException, InterruptedException {
+        servers.start(servers.prepare(folder, 1, false).getFirst());
+        servers.awaitServing();
+        try (Client client = LocalServers.connect(servers.address(1))) {
             List<String> paths = List.of("/a", "/missing", "/closed", "/large", "/other", "/a/null", "/a/empty");
             List<AccessRule> onlyAdmin = List.of(new AccessRule(16, "world", "anyone"));
             byte[] large = new byte[100_000];

@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.cli.backup;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -19,8 +19,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.feature.backup.TreeDifference.Change;
-import synod.feature.backup.TreeDifference.Field;
+import synod.cli.backup.TreeDifference.Change;
+import synod.cli.backup.TreeDifference.Field;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;

@@ -1,4 +1,4 @@
-package synod.feature.mirror;
+package synod.cli.mirror;
 
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.cli.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.client.Servers;
+import synod.feature.migration.LiveServer;
+import synod.feature.migration.ServerReplacement;
 import synod.server.Features;
 
 /** Tests which ensembles {@code synod migrate} accepts, and the order of its steps. */
