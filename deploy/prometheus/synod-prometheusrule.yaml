@@ -156,6 +156,15 @@ spec:
           annotations:
             summary: The ensemble {{ $labels.job }} refuses writes that add data
             runbook_url: docs/operate/alerts.md#datanearlimit
+        - alert: QuotaNearLimit
+          expr: >-
+            max by (job, path, resource) (synod_quota_usage > synod_quota_soft_limit
+            or synod_quota_usage > 0.8 * synod_quota_hard_limit)
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: "{{ $labels.path }} in {{ $labels.job }} is above or near its quota of {{ $labels.resource }}"
+            runbook_url: docs/operate/alerts.md#quotanearlimit
         - alert: ClientsNearLimit
           expr: >-
             synod_memory_sessions_bytes / synod_memory_sessions_limit_bytes > 0.8

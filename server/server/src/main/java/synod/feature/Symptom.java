@@ -17,6 +17,8 @@ public record Symptom(Kind kind, String text, String advice) {
         LONG_LIST,
         /** A client has closed its connection after a reply that is too long for a Java client. */
         REPLY_TOO_LONG,
+        /** A subtree is above its soft quota, or near its hard one. */
+        QUOTA_NEAR_LIMIT,
         /** One address has most of the connections that it may have. */
         MANY_CONNECTIONS;
 

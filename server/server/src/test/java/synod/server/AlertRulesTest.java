@@ -105,6 +105,16 @@ final class AlertRulesTest extends ApiTestCase {
             synod_memory_data_bytes 100+0x70
             synod_memory_data_limit_bytes 100+0x70
 
+            QuotaNearLimit
+            synod_quota_usage{path="/teams/search",resource="znodes"} 10+0x70
+            synod_quota_soft_limit{path="/teams/search",resource="znodes"} 5+0x70
+            synod_quota_usage{path="/teams/shop",resource="znodes"} 4+0x70
+            synod_quota_soft_limit{path="/teams/shop",resource="znodes"} 1000+0x70
+
+            QuotaNearLimit
+            synod_quota_usage{path="/app",resource="bytes"} 81+0x70
+            synod_quota_hard_limit{path="/app",resource="bytes"} 100+0x70
+
             ClientsNearLimit
             synod_memory_sessions_bytes 90+0x70
             synod_memory_sessions_limit_bytes 100+0x70
@@ -176,6 +186,9 @@ final class AlertRulesTest extends ApiTestCase {
             synod_memory_refusals_total{limit="data"} 0+1x70
             synod_memory_data_bytes 79+0x70
             synod_memory_data_limit_bytes 100+0x70
+            synod_quota_usage{path="/app",resource="bytes"} 80+0x70
+            synod_quota_soft_limit{path="/app",resource="bytes"} 80+0x70
+            synod_quota_hard_limit{path="/app",resource="bytes"} 100+0x70
             synod_memory_sessions_bytes 79+0x70
             synod_memory_sessions_limit_bytes 100+0x70
             synod_memory_watches_bytes 79+0x70

@@ -49,6 +49,9 @@ final class HeldClient {
     /** True if the first request has waited for a limit. */
     boolean hasWaited;
 
+    /** The number of first requests that a limit has delayed. */
+    int limitedRequests;
+
     /** The work of the requests that ran lately. */
     double recentUnits;
 
@@ -95,6 +98,7 @@ final class HeldClient {
         isCounted = false;
         hasWaited = false;
         urgent = Math.max(0, urgent - 1);
+        limitedRequests = Math.max(0, limitedRequests - 1);
         return first;
     }
 }

@@ -27,6 +27,9 @@ final class WaitingRequests {
     /** Overdue connections may run ahead of a rate limit by the time of this many scans. */
     private static final int DEBT_SCANS = 20;
 
+    /** A shorter wait explains no slow request, and a busy server has very many of them. */
+    private static final long NOTABLE_WAIT_NANOS = 20_000_000L;
+
     private final FlowSettings settings;
     private final ClientControl clients;
     private final RequestPaths paths;
@@ -346,8 +349,14 @@ final class WaitingRequests {
 
     /** Runs or refuses the first request. Returns true if the connection has a further request that its limits allow. */
     private boolean serveFirst(HeldClient client) {
+        // A request also waits for a limit if one before it does.
+        client.limitedRequests = client.hasWaited ? client.size() : client.limitedRequests;
+        boolean isRateLimited = client.limitedRequests > 0;
         HeldRequest request = client.remove();
         waitingRequests--;
+        if (now - request.arrivedNanos() >= NOTABLE_WAIT_NANOS) {
+            clients.onLateStart(client.id, request.frame(), isRateLimited);
+        }
         if (client.view.isGone()) {
             forget(client);
             return false;

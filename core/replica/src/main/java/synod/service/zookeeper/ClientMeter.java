@@ -26,6 +26,9 @@ public interface ClientMeter {
      */
     default void onRead(Bytes path, int resultBytes) {}
 
+    /** Reports that a request starts after a notable wait, for a rate limit or else for a busy server. */
+    default void onLateStart(long connection, Bytes frame, boolean isRateLimited) {}
+
     /** Counts a client that continues its session on a new connection. */
     default void onSessionContinued(boolean isOwnClient, boolean isLeading) {}
 

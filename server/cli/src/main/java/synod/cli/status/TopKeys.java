@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The choices that the user of {@code synod top} makes with keys. */
 final class TopKeys {
-    private static final String HELP = "c p w s table  o order  t time  + - depth  / filter  Space hold  q quit";
+    private static final String HELP = "c i p w s table  o order  t time  + - depth  / filter  Space hold  q quit";
     private static final int CTRL_C = 3;
     private static final int ESCAPE = 27;
     private static final int DELETE = 127;

@@ -5,14 +5,14 @@ import java.util.List;
 /**
  * The table that {@code synod top} shows.
  *
- * @param by clients, paths, watches or sessions
+ * @param by clients, identities, paths, watches or sessions
  * @param order ops, bytes or writes
  * @param filter a text that the rows must contain
  * @param window the period in seconds
  * @param depth the number of segments after which paths are cut
  */
 record TopQuery(String by, String order, String filter, int window, int depth) {
-    static final List<String> TABLES = List.of("clients", "paths", "watches", "sessions");
+    static final List<String> TABLES = List.of("clients", "identities", "paths", "watches", "sessions");
     static final List<String> ORDERS = List.of("ops", "bytes", "writes");
     static final List<Integer> WINDOWS = List.of(10, 60, 600);
     static final int MAX_DEPTH = 99;

@@ -28,6 +28,7 @@ final class TopText {
         boolean isWatches = report.query().by().equals("watches");
         String name = switch (report.query().by()) {
             case "clients" -> "CLIENT";
+            case "identities" -> "IDENTITY";
             case "sessions" -> "SESSION";
             default -> "PATH";
         };

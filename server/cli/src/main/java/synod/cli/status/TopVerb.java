@@ -24,7 +24,7 @@ import synod.cli.output.TerminalStream;
 /** Implements {@code synod top}, which shows the load of all servers and its sources. */
 @Command(
         name = "top",
-        description = "Shows the busiest clients, paths, watches and sessions.",
+        description = "Shows the busiest clients, identities, paths and watches.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
@@ -33,14 +33,15 @@ import synod.cli.output.TerminalStream;
             "synod token issue --help. Paths that you cannot read are hidden. Under load the",
             "metrics are sampled, and +- shows the margin of error.",
             "",
-            "Keys: c clients, p paths, w watches, s sessions, o sort order, t time window, +",
-            "expand paths, - collapse paths, / filter, Space pause, q quit.",
+            "Keys: c clients, i identities, p paths, w watches, s sessions, o sort order,",
+            "t time window, + expand paths, - collapse paths, / filter, Space pause, q quit.",
             "",
             "Exit codes: 0 success, 1 the server refused or --once lacks a member, 2 invalid",
             "command line, 3 no answer from the server.",
             "",
             "Examples:",
             "  synod top --auth-file my.auth",
+            "  synod top --by identities --auth-file my.auth",
             "  synod top --by paths --depth 3 --order writes --auth-file my.auth",
             "  synod top --once --json --auth-file my.auth"
         })
@@ -59,7 +60,7 @@ public final class TopVerb implements Callable<Integer> {
     @Option(
             names = "--by",
             paramLabel = "TABLE",
-            description = "Groups by clients (default), paths, watches or sessions.")
+            description = "Groups by clients (their addresses; the default), identities, paths, watches or sessions.")
     private String by = "clients";
 
     @Option(names = "--order", paramLabel = "COLUMN", description = "Sorts by ops (default), bytes or writes.")

@@ -59,6 +59,7 @@ public final class Alerts {
         ofEnsemble(now, all);
         ofData(now, wallMillis, all);
         ofLimits(now, all);
+        ofQuotas(now, all);
         ofLinks(now, all);
         List<FiringAlert> lasting = new ArrayList<>();
         ofSpeed(now, lasting);
@@ -172,6 +173,19 @@ public final class Alerts {
             String name = limit.use().equals("data") ? ofData : "ClientsNearLimit";
             all.add(new FiringAlert(name, limit.isReached(), limit.text(), limit.advice()));
         }
+    }
+
+    private static void ofQuotas(MetricSamples now, List<FiringAlert> all) {
+        if (isAboveQuota(now, "synod_quota_soft_limit", 1) || isAboveQuota(now, "synod_quota_hard_limit", 0.8)) {
+            all.add(warning(
+                    "QuotaNearLimit", "A subtree is above or near its quota.", "synod quota lists the usage of each."));
+        }
+    }
+
+    private static boolean isAboveQuota(MetricSamples now, String limits, double share) {
+        return now.series(limits)
+                .anyMatch(
+                        limit -> now.value(new Series("synod_quota_usage", limit.labels())) > share * now.value(limit));
     }
 
     private static void ofLinks(MetricSamples now, List<FiringAlert> all) {

@@ -59,7 +59,7 @@ final class OverviewRoutes {
                 Route.of(
                                 "/api/v1/top by=paths window=10 depth=2 order=ops match=app limit=20 member=1 now=true",
                                 RouteRole.LOGIN,
-                                "Lists the busiest clients, paths, watches or sessions",
+                                "Lists the busiest clients, identities, paths, watches or sessions",
                                 api.ofMember(top::answer))
                         .method(
                                 "post sampling=false",

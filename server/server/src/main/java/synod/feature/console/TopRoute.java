@@ -42,7 +42,7 @@ final class TopRoute {
 
     void answer(ApiCall call) {
         AdminArguments arguments = call.arguments();
-        String by = arguments.word("by", "clients", "paths", "watches", "sessions");
+        String by = arguments.word("by", "clients", "identities", "paths", "watches", "sessions");
         int window = Integer.parseInt(arguments.word("window", "10", "60", "600"));
         int depth = arguments.number("depth", 2, 1, 99);
         String order = arguments.word("order", "ops", "bytes", "writes");

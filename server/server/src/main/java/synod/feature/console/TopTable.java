@@ -10,9 +10,10 @@ import synod.kernel.Bytes;
 import synod.server.api.JsonObject;
 import synod.server.gateway.stats.SampleRing;
 import synod.server.gateway.stats.TrafficSample;
+import synod.service.zookeeper.access.ClientNames;
 import synod.tree.Paths;
 
-/** The samples of a period, summed by client, path, watch or session. */
+/** The samples of a period, summed by client, identity, path, watch or session. */
 public final class TopTable {
     /** A true share is within this many standard deviations of its estimate in 95 % of the cases. */
     private static final double DEVIATIONS = 1.96;
@@ -62,7 +63,7 @@ public final class TopTable {
     private boolean isExact = true;
 
     /**
-     * @param by clients, paths, watches or sessions
+     * @param by clients, identities, paths, watches or sessions
      * @param order ops, bytes or writes: the figure that orders the rows, and that their shares divide
      * @param depth the number of segments after which paths are cut
      * @param now monotonic nanoseconds
@@ -93,6 +94,9 @@ public final class TopTable {
         if (by.equals("sessions")) {
             row = rows.computeIfAbsent(sample.session(), id -> new Row(Paths.of(JsonObject.hex(sample.session()))));
             row.address = sample.address();
+        } else if (by.equals("identities")) {
+            String name = sample.login() == null ? ClientNames.ADDRESS + Paths.text(sample.address()) : sample.login();
+            row = rows.computeIfAbsent(name, _ -> new Row(Paths.of(name)));
         } else if (hasPaths()) {
             row = row(folded(sample.path()));
         } else {

@@ -25,6 +25,7 @@ final class AlertChecks {
             Map.entry("DataNearLimit", LIMITS),
             Map.entry("DataFull", LIMITS),
             Map.entry("ClientsNearLimit", LIMITS),
+            Map.entry("QuotaNearLimit", Set.of(FindingKind.QUOTA_NEAR_LIMIT)),
             Map.entry("CertificateEnds", EXPIRY),
             Map.entry("CertificateEndsSoon", EXPIRY));
 

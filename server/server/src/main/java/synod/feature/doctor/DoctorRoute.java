@@ -198,6 +198,7 @@ final class DoctorRoute implements OpenFeature {
             case LARGEST_SUBTREES -> FindingKind.LARGEST_SUBTREES;
             case LONG_LIST -> FindingKind.LONG_LIST;
             case REPLY_TOO_LONG -> FindingKind.REPLY_TOO_LONG;
+            case QUOTA_NEAR_LIMIT -> FindingKind.QUOTA_NEAR_LIMIT;
             case MANY_CONNECTIONS -> FindingKind.MANY_CONNECTIONS;
         };
         return kind.of(symptom.text(), symptom.advice());

@@ -117,6 +117,7 @@ public enum FindingKind {
     LARGEST_SUBTREES(CheckArea.LIMITS, false, "At the memory limit, writes that add data fail."),
     LONG_LIST(CheckArea.LIMITS, false, "Above its limit, a Java client gets ConnectionLoss for each such read."),
     REPLY_TOO_LONG(CheckArea.LIMITS, true, "The client gets ConnectionLoss for each such read."),
+    QUOTA_NEAR_LIMIT(CheckArea.LIMITS, false, "With enforceQuota=true, writes above a hard limit fail."),
     MANY_CONNECTIONS(CheckArea.LIMITS, false, "At the limit, new clients get ConnectionLoss."),
     LIMIT_AFTER_LOSS(
             CheckArea.LIMITS,

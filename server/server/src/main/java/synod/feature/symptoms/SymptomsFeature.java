@@ -15,16 +15,38 @@ import synod.feature.Symptom;
 import synod.kernel.Bytes;
 import synod.replica.Node;
 import synod.server.api.ApiCaller;
+import synod.server.config.Key;
+import synod.server.config.KeyGroup;
+import synod.server.gateway.SlowRequests;
 import synod.server.loop.NodeView;
+import synod.server.metrics.Metric;
+import synod.server.metrics.MetricsSink;
 import synod.server.net.ConnectionBudget;
 import synod.tree.Paths;
 
-/** Offers the {@link Symptom}s of a server to the checks and the console, and adds the cause of full data to the log. */
+/** Names the clients and znodes that cause trouble: in {@link Symptom}s for the checks and the console, in metrics of quotas, and in the log. */
 public final class SymptomsFeature implements Feature {
     private static final Logger log = LoggerFactory.getLogger("synod");
 
+    private static final KeyGroup<Integer> SLOW_MILLIS = KeyGroup.of(
+            Key.number("synod.slowRequestMillis", 1_000, 0, "logs requests that take this long or longer; 0: none"));
+
+    @Override
+    public KeyGroup<?> keys() {
+        return SLOW_MILLIS;
+    }
+
+    @Override
+    public List<Metric> metrics() {
+        return QuotaSurvey.ALL;
+    }
+
     @Override
     public OpenFeature open(FeatureContext context) {
+        context.gateway()
+                .use(new SlowRequests(
+                        context.configuration().get(SLOW_MILLIS), context.host().stalls(), System.nanoTime()));
+        context.node().stats().clients().reportTo(context.gateway()::onLateStart);
         Open open = new Open(context);
         context.overview().offerSymptoms(open::symptoms);
         context.node().explainFullData(() -> open.causeOfFullData(Paths::text));
@@ -37,6 +59,7 @@ public final class SymptomsFeature implements Feature {
         private final LongLists lists;
         private final ManyConnections connections;
         private final TreeSurvey survey;
+        private final QuotaSurvey quotas;
         private @Nullable ScheduledFuture<?> task;
 
         Open(FeatureContext context) {
@@ -48,6 +71,8 @@ public final class SymptomsFeature implements Feature {
                     context.report(),
                     context.configuration().gateway(),
                     context.connections().quota(ConnectionBudget.Port.CLIENT));
+            this.quotas =
+                    new QuotaSurvey(ApiCaller.anonymous(context.configuration().rules()));
             // A server that catches up has old data, and better uses for its time.
             this.survey = new TreeSurvey(
                     context.loop(), () -> node.isServing() ? node.replica() : null, lists.minBytes(), this::logCause);
@@ -55,7 +80,20 @@ public final class SymptomsFeature implements Feature {
 
         @Override
         public void onStarted() {
-            task = context.sockets().every(1, TimeUnit.SECONDS, survey::tick);
+            task = context.sockets().every(1, TimeUnit.SECONDS, this::tick);
+        }
+
+        private void tick() {
+            survey.tick();
+            Node replica = node.replica();
+            if (replica != null) {
+                quotas.step(replica.tree());
+            }
+        }
+
+        @Override
+        public void metrics(MetricsSink sink) {
+            quotas.write(sink);
         }
 
         private void logCause() {
@@ -80,6 +118,7 @@ public final class SymptomsFeature implements Feature {
 
         private List<Symptom> symptoms(ApiCaller caller) {
             List<Symptom> all = new ArrayList<>(connections.symptoms());
+            all.addAll(quotas.symptoms(caller));
             Node replica = node.replica();
             if (replica == null) {
                 return all;

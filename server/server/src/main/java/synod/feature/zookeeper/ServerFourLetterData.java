@@ -42,14 +42,19 @@ import synod.server.process.Background;
 import synod.server.security.ClientPortTls;
 import synod.server.state.Release;
 import synod.service.zookeeper.ClientMemory;
+import synod.service.zookeeper.access.ClientNames;
+import synod.service.zookeeper.access.Schemes;
 import synod.service.zookeeper.commands.DigestHistory;
 import synod.service.zookeeper.tree.EphemeralsByOwner;
 import synod.service.zookeeper.tree.QuotaFigures;
 import synod.service.zookeeper.watch.Watches;
+import synod.tree.Identity;
 import synod.tree.Paths;
 
 /** Data of this server for the four-letter commands. */
 public final class ServerFourLetterData implements FourLetterData {
+    private static final int MAX_LOGIN_BYTES = 256;
+
     private static final List<String> ENVIRONMENT = List.of(
             "java.version",
             "java.vendor",
@@ -325,6 +330,19 @@ public final class ServerFourLetterData implements FourLetterData {
                 figures.put(namespace + "_quota_bytes_usage_per_namespace", quota.bytes());
             }
         });
+    }
+
+    @Override
+    public @Nullable String loginOf(long connection) {
+        synod.replica.Node replica = node.replica();
+        Identity principal = replica == null ? null : replica.figures().principal(connection);
+        if (principal == null || principal.scheme().equals(Schemes.IP)) {
+            return null;
+        }
+        // Any client can choose a very long name, and samples keep it after the client has left.
+        Bytes id =
+                principal.id().slice(0, Math.min(MAX_LOGIN_BYTES, principal.id().length()));
+        return ClientNames.withoutHash(Paths.text(principal.scheme()) + ":" + Paths.text(id));
     }
 
     @Override

@@ -18,7 +18,9 @@ import synod.server.gateway.stats.RequestClass;
 import synod.server.net.FrameCutter;
 import synod.server.net.MalformedFrameException;
 import synod.server.net.ProxyHeader;
+import synod.service.zookeeper.access.ClientNames;
 import synod.tree.Identity;
+import synod.tree.Paths;
 import synod.wire.zookeeper.KeeperFlag;
 import synod.wire.zookeeper.Xid;
 
@@ -28,7 +30,7 @@ import synod.wire.zookeeper.Xid;
  * <p>Most connections are idle most of the time. Therefore a connection borrows buffers and queues from the gateway
  * only while it reads, processes or answers a request.
  */
-final class ClientConnection extends LimitedConnection implements FrameCutter.Sink {
+final class ClientConnection extends LimitedConnection implements FrameCutter.Sink, SlowRequests.Client {
     /** The minimum length of a frame: a request header without a body. */
     private static final int MIN_FRAME_BYTES = 8;
 
@@ -76,6 +78,9 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     private @Nullable ByteBuf pending;
     /** The identities from the client's certificate. */
     private List<Identity> identities = List.of();
+
+    /** See {@link FourLetterData#loginOf}. */
+    private @Nullable String login;
 
     private Phase phase = Phase.NEW;
     /** The first bytes, until they show a command with its argument, or the kind of frames; then null. */
@@ -134,7 +139,8 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
         return clientAddress.address();
     }
 
-    ConnectionStats stats() {
+    @Override
+    public ConnectionStats stats() {
         return stats;
     }
 
@@ -312,11 +318,25 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
             isKeeperClient |= KeeperFlag.isDiscovery(body);
             TrafficSampler traffic = gateway.traffic();
             if (traffic != null) {
-                traffic.onRequest(clientAddress.literal(), stats.session(), body, now);
+                traffic.onRequest(clientAddress.literal(), login, stats.session(), body, now);
             }
         }
         gateway.onReceived(this, body, isConnect);
+        if (!isConnect && stats.lastKind() == RequestClass.AUTHENTICATE) {
+            // Clients send further requests without waiting for the reply to their credentials.
+            followLogin();
+        }
         return phase != Phase.CLOSING;
+    }
+
+    private void followLogin() {
+        String proved = gateway.loginOf(number);
+        login = proved == null ? login : proved;
+    }
+
+    @Override
+    public String identity() {
+        return login != null ? login : ClientNames.ADDRESS + Paths.text(clientAddress.literal());
     }
 
     boolean isKeeperClient() {
@@ -427,6 +447,7 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
                 if (traffic != null) {
                     traffic.onEvent(
                             clientAddress.literal(),
+                            login,
                             stats.session(),
                             buffer,
                             at + 4,
@@ -454,7 +475,12 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     private void onAnswered(boolean isOk) {
         int bytes = stats.oldestBytes();
         RequestClass kind = stats.oldestKind();
-        long nanos = stats.answered(gateway.events().now(), gateway.arrivals());
+        if (phase == Phase.CONNECTING || kind == RequestClass.AUTHENTICATE) {
+            followLogin();
+        }
+        long now = gateway.events().now();
+        gateway.slowRequests().onEnd(this, now, true);
+        long nanos = stats.answered(now, gateway.arrivals());
         gateway.times().add(kind, nanos, isOk);
         gateway.onAnswered(this, nanos, bytes);
     }
@@ -666,8 +692,8 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
         return socket.isSecure();
     }
 
-    /** Returns the remote address and port. */
-    String remote() {
+    @Override
+    public String remote() {
         return clientAddress.address().getHostAddress() + ":" + port;
     }
 

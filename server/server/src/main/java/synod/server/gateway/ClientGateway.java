@@ -21,6 +21,7 @@ import synod.replica.port.RequestMemory;
 import synod.replica.port.Throttle;
 import synod.server.gateway.stats.ArrivalPool;
 import synod.server.gateway.stats.GatewayStats;
+import synod.server.gateway.stats.OpenRequest;
 import synod.server.gateway.stats.RequestTimes;
 import synod.server.loop.ClientEvents;
 import synod.server.loop.Clients;
@@ -30,6 +31,7 @@ import synod.server.net.MalformedFrameException;
 import synod.server.net.PortQuota;
 import synod.server.net.Sockets;
 import synod.server.process.RateLimitedLog;
+import synod.server.process.StallHistory;
 import synod.service.zookeeper.SaslStep;
 import synod.tree.Identity;
 
@@ -47,6 +49,7 @@ public final class ClientGateway implements Clients {
     private final GatewaySettings settings;
     private final ClientEvents events;
     private final FourLetterWords words;
+    private final FourLetterData data;
     private final Latencies latencies = new Latencies();
     private final GatewayStats counters = new GatewayStats();
     private final RequestTimes times = new RequestTimes();
@@ -59,6 +62,11 @@ public final class ClientGateway implements Clients {
     private final PendingFlushes flushes = new PendingFlushes();
     private final UnsentBytes unsent = new UnsentBytes(connections);
     private final RequestLimits requests;
+    private SlowRequests slowRequests = new SlowRequests(0, new StallHistory(), 0);
+
+    /** True while the throttle passes on requests that have waited. */
+    private boolean isReleasing;
+
     private int outstanding;
     private final @Nullable PendingLogins logins;
     private @Nullable FrameCutter spareCutter;
@@ -85,6 +93,7 @@ public final class ClientGateway implements Clients {
         this.sockets = sockets;
         this.settings = settings;
         this.events = events;
+        this.data = data;
         this.limits = new ConnectionLimits(settings, counters, this::warn);
         this.listeners = new ClientListeners(this, sockets, settings, secure, limits);
         this.requests = new RequestLimits(
@@ -241,7 +250,31 @@ public final class ClientGateway implements Clients {
     @Override
     public void flush() {
         flushes.flush();
+        isReleasing = true;
         requests.endOfTurn(events.now());
+        isReleasing = false;
+    }
+
+    /** Sets the log of slow requests. Call it before {@link #start}. */
+    public void use(SlowRequests slowLog) {
+        slowRequests = slowLog;
+    }
+
+    SlowRequests slowRequests() {
+        return slowRequests;
+    }
+
+    /** Records that a request starts after a wait, for a rate limit or else for a busy server. */
+    public void onLateStart(long connection, Bytes frame, boolean isRateLimited) {
+        ClientConnection open = connections.find(connection);
+        if (open != null) {
+            open.stats().onLateStart(frame, new OpenRequest.LateStart(events.now(), isRateLimited));
+        }
+    }
+
+    @Nullable
+    String loginOf(long connection) {
+        return data.loginOf(connection);
     }
 
     FourLetterWords words() {
@@ -349,6 +382,7 @@ public final class ClientGateway implements Clients {
     }
 
     void onGone(ClientConnection connection) {
+        slowRequests.onEnd(connection, System.nanoTime(), false);
         connections.remove(connection.number());
         limits.onClosed(connection.clientAddress());
         requests.onGone(connection);
@@ -453,11 +487,15 @@ public final class ClientGateway implements Clients {
 
         @Override
         public void pass(long connection, Bytes frame) {
+            if (isReleasing) {
+                onLateStart(connection, frame, false);
+            }
             events.onClientFrame(connection, frame);
         }
 
         @Override
         public void passLate(long connection, Bytes frame) {
+            onLateStart(connection, frame, false);
             events.onLateClientFrame(connection, frame);
         }
 

@@ -116,6 +116,11 @@ public interface FourLetterData {
     /** Returns the known facts about a session, one per line: its state and its events. */
     List<String> session(long session);
 
+    /** Returns the identity that a client has proved last, without the hash of a password; null if it has none, or has disconnected. */
+    default @Nullable String loginOf(long connection) {
+        return null;
+    }
+
     /** Returns the setting that closes {@code sess}, which has no login; null if the server answers it. */
     @Nullable
     String againstSessionWord();

@@ -3,7 +3,9 @@ package synod.server.gateway;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.server.gateway.stats.RequestHead;
 import synod.server.gateway.stats.SampleRing;
 import synod.server.gateway.stats.TrafficSample;
 import synod.wire.zookeeper.OpCode;
@@ -21,8 +23,6 @@ public final class TrafficSampler {
 
     private static final int SHORT_SAMPLES = 6_144;
     private static final int LONG_SAMPLES = 1_024;
-    private static final int HEADER_BYTES = 8;
-    private static final int MULTI_HEADER_BYTES = 9;
     private static final int EVENT_HEADER_BYTES = 24;
 
     /** The size of the table of sampled requests without a reply. After a collision, the bytes of one reply are missing. */
@@ -46,25 +46,21 @@ public final class TrafficSampler {
     }
 
     /** Counts a request. Its frame has a header, and any bytes after it. */
-    void onRequest(Bytes address, long session, Bytes frame, long now) {
+    void onRequest(Bytes address, @Nullable String login, long session, Bytes frame, long now) {
         if (ClientConnection.intAt(frame.array(), frame.offset() + Integer.BYTES) != OpCode.PING) {
             int due = (rings[0].isDue(now) ? 1 : 0) | (rings[1].isDue(now) ? 2 : 0) | (rings[2].isDue(now) ? 4 : 0);
             if (due != 0) {
-                sample(due, address, session, frame, now);
+                sample(due, address, login, session, frame, now);
             }
         }
     }
 
-    private void sample(int due, Bytes address, long session, Bytes frame, long now) {
+    private void sample(int due, Bytes address, @Nullable String login, long session, Bytes frame, long now) {
         byte[] array = frame.array();
         int end = frame.offset() + frame.length();
         int type = ClientConnection.intAt(array, frame.offset() + Integer.BYTES);
-        // A multi counts for the path of its first operation.
-        int pathAt = frame.offset()
-                + HEADER_BYTES
-                + (type == OpCode.MULTI || type == OpCode.MULTI_READ ? MULTI_HEADER_BYTES : 0);
-        // Credentials must not get into the samples.
-        int pathLength = type == OpCode.AUTH || type == OpCode.SASL ? 0 : pathLength(array, pathAt, end);
+        int pathAt = RequestHead.pathAt(frame);
+        int pathLength = RequestHead.pathLength(array, pathAt, end);
         boolean mayWatch = type == OpCode.EXISTS
                 || type == OpCode.GET_DATA
                 || type == OpCode.GET_CHILDREN
@@ -86,17 +82,11 @@ public final class TrafficSampler {
         for (int i = 0; i < rings.length; i++) {
             int sample = -1;
             if ((due & 1 << i) != 0) {
-                sample = rings[i].add(kind, address, session, frame.length(), now);
+                sample = rings[i].add(kind, address, login, session, frame.length(), now);
                 rings[i].setPath(sample, array, pathAt + Integer.BYTES, pathLength);
             }
             pendingSamples[place * rings.length + i] = sample;
         }
-    }
-
-    /** Returns the length of the path whose length field is at this index; 0 if there is no path. */
-    private static int pathLength(byte[] array, int at, int end) {
-        int length = end - at > Integer.BYTES ? ClientConnection.intAt(array, at) : 0;
-        return length > 0 && length <= end - at - Integer.BYTES && array[at + Integer.BYTES] == '/' ? length : 0;
     }
 
     private static long key(long session, int xid) {
@@ -116,13 +106,13 @@ public final class TrafficSampler {
     }
 
     /** Counts a frame that the client has not asked for, if it is a watch event. */
-    void onEvent(Bytes address, long session, byte[] array, int offset, int length, long now) {
+    void onEvent(Bytes address, @Nullable String login, long session, byte[] array, int offset, int length, long now) {
         if (length > EVENT_HEADER_BYTES) {
             for (SampleRing ring : rings) {
                 if (ring.isDue(now)) {
                     int at = offset + EVENT_HEADER_BYTES;
-                    int sample = ring.add(TrafficSample.Kind.EVENT, address, session, length, now);
-                    ring.setPath(sample, array, at + Integer.BYTES, pathLength(array, at, offset + length));
+                    int sample = ring.add(TrafficSample.Kind.EVENT, address, login, session, length, now);
+                    ring.setPath(sample, array, at + Integer.BYTES, RequestHead.pathLength(array, at, offset + length));
                 }
             }
         }

@@ -161,6 +161,11 @@ public final class NodeLifecycle {
         return view;
     }
 
+    /** Returns the pauses and slow fsyncs of this server. */
+    public StallHistory stalls() {
+        return stalls;
+    }
+
     /** Connects the clients of a service other than ZooKeeper's. Call it before {@link #start}. */
     public void connect(int service, Clients clients) {
         services.put(service, clients);

@@ -18,6 +18,7 @@ const STEPS = ['normal', 'sessions get more time', 'bulk reads are limited', 'bu
 
 const SUBJECTS = {
     clients: ['Client', row => h('a.mono', {href: href('sessions', {match: row.name})}, row.name)],
+    identities: ['Identity', row => h('span.mono', row.name)],
     paths: ['Path', row => h(PathLink, {path: row.name})],
     watches: ['Path', row => h(PathLink, {path: row.name})],
     sessions: ['Session', row => [h(SessionLink, {id: row.name}), ' ', h('span.muted', row.address)]],
@@ -43,7 +44,7 @@ function Top({query}) {
     return h(Card, {title: `Top ${placeOf(scope, answer)}`, tools: h(Filter, {label: 'Filter the list', value: match, onChange: text => adjust({match: text})})},
         h('div.tools',
             scope.choice,
-            choice('List', 'by', by, [['clients', 'Clients'], ['paths', 'Paths'], ['watches', 'Watches'], ['sessions', 'Sessions']]),
+            choice('List', 'by', by, [['clients', 'Clients'], ['identities', 'Identities'], ['paths', 'Paths'], ['watches', 'Watches'], ['sessions', 'Sessions']]),
             choice('Time', 'window', window, [['10', '10 s'], ['60', '1 min'], ['600', '10 min']]),
             choice('Order', 'order', order, [['ops', 'By requests'], ['writes', 'By writes'], ['bytes', 'By bytes']]),
             (by === 'paths' || isWatches) && choice('Path depth', 'depth', depth, [['1', 'Depth 1'], ['2', '2'], ['3', '3'], ['4', '4']])),

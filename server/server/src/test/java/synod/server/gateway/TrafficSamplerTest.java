@@ -35,6 +35,7 @@ final class TrafficSamplerTest {
         for (long i = 0; i < (long) seconds * rate; i++) {
             sampler.onRequest(
                     ADDRESS,
+                    null,
                     random.nextDouble() < share ? 0 : 1 + random.nextInt(9_999),
                     READ,
                     from + i * SECOND / rate);
@@ -54,7 +55,7 @@ final class TrafficSamplerTest {
         TrafficSampler sampler = new TrafficSampler(1);
         Bytes longRead = Bytes.wrap(Arrays.copyOf(READ.toArray(), 99 * READ.length()));
         for (int i = 0; i < 100; i++) {
-            sampler.onRequest(ADDRESS, i == 0 ? 7 : 8, i == 0 ? longRead : READ, SECOND + i * SECOND / 100);
+            sampler.onRequest(ADDRESS, null, i == 0 ? 7 : 8, i == 0 ? longRead : READ, SECOND + i * SECOND / 100);
         }
         List<JsonObject> rows = new TopTable(sampler.copy(10, true), "sessions", "bytes", 2, 3 * SECOND).first(2);
         assertThat(rows)
@@ -87,7 +88,7 @@ final class TrafficSamplerTest {
     void lowLoadIsCountedExactlyWithTheBytesOfReplies() {
         TrafficSampler sampler = new TrafficSampler(0);
         for (int i = 0; i < 1_000; i++) {
-            sampler.onRequest(ADDRESS, 1, READ, i * SECOND / 100);
+            sampler.onRequest(ADDRESS, null, 1, READ, i * SECOND / 100);
             sampler.onReply(1, 7, 1_000);
             sampler.onReply(1, 8, 1_000);
         }
@@ -119,13 +120,13 @@ final class TrafficSamplerTest {
             byte[] frame = Arrays.copyOf(READ.toArray(), 8 + random.nextInt(24));
             frame[7] = (byte) random.nextInt(110);
             frame[random.nextInt(frame.length)] = (byte) random.nextInt();
-            sampler.onRequest(ADDRESS, 1, Bytes.wrap(frame), i * SECOND);
+            sampler.onRequest(ADDRESS, null, 1, Bytes.wrap(frame), i * SECOND);
         }
         long now = 60_000 * SECOND;
         byte[] login = read("/password").toArray();
         login[7] = OpCode.SASL;
-        sampler.onRequest(ADDRESS, 1, Bytes.wrap(login), now);
-        sampler.onRequest(ADDRESS, 1, read("/long/" + "x".repeat(500)), now);
+        sampler.onRequest(ADDRESS, null, 1, Bytes.wrap(login), now);
+        sampler.onRequest(ADDRESS, null, 1, read("/long/" + "x".repeat(500)), now);
         assertThat(rows(sampler, 10, "paths", now))
                 .extracting(row -> row.get().get("name"))
                 .containsExactlyInAnyOrder("", "/long");
@@ -153,7 +154,7 @@ final class TrafficSamplerTest {
             TrafficSampler sampler = new TrafficSampler(0);
             long start = threads.getCurrentThreadCpuTime();
             for (int i = 0; i < requests; i++) {
-                sampler.onRequest(ADDRESS, i & 255, READ, i * SECOND / 20_000);
+                sampler.onRequest(ADDRESS, null, i & 255, READ, i * SECOND / 20_000);
                 sampler.onReply(i & 255, 7, 100);
             }
             long counted = threads.getCurrentThreadCpuTime();

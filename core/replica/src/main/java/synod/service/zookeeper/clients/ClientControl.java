@@ -57,6 +57,11 @@ public final class ClientControl {
         service.onLateRequest(id, request);
     }
 
+    /** See {@link synod.service.zookeeper.ClientMeter#onLateStart}. */
+    public void onLateStart(long id, Bytes request, boolean isRateLimited) {
+        server.meter.onLateStart(id, request, isRateLimited);
+    }
+
     /** Returns the znodes. They must not be changed. */
     public Tree tree() {
         return server.state.tree();

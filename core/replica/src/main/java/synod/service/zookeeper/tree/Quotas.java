@@ -244,6 +244,15 @@ final class Quotas {
         return figures;
     }
 
+    /** Returns the first quota whose path sorts after this one, or null. */
+    @Nullable
+    QuotaUsage after(Bytes path) {
+        Bytes subject = limited.higher(path);
+        return subject == null
+                ? null
+                : new QuotaUsage(subject, quotaAt(path(subject, LIMITS)), quotaAt(path(subject, STATS)));
+    }
+
     private Quota quotaAt(Bytes path) {
         return Quota.parse(walk.to(path) ? ZnodeRecord.data(walk.record()) : null);
     }

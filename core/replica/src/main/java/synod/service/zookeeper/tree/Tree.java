@@ -416,6 +416,11 @@ public final class Tree {
         return quotas.figures();
     }
 
+    /** Returns the first quota whose path sorts after this one, or null. */
+    public @Nullable QuotaUsage quotaAfter(Bytes path) {
+        return quotas.after(path);
+    }
+
     /** Replaces data for quotas, without a new version or time and without a watch event. */
     void replaceUncounted(PathCursor at, Bytes path, Bytes data) {
         byte[] before = at.record();

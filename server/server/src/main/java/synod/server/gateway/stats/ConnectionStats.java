@@ -66,7 +66,29 @@ public final class ConnectionStats {
             mine = pool.take();
             arrivals = mine;
         }
-        mine.add(now, frame.length(), kind);
+        mine.add(now, frame.length(), kind, lastOperation == CONNECT ? null : RequestHead.shortened(frame));
+    }
+
+    /** Returns the kind of the last request after the connect request. */
+    public RequestClass lastKind() {
+        return RequestClass.of(lastOperation);
+    }
+
+    /** Records that a request in process has left a queue. */
+    public void onLateStart(Bytes frame, OpenRequest.LateStart start) {
+        if (arrivals != null && session != 0) {
+            arrivals.onLateStart(RequestHead.xid(frame), start);
+        }
+    }
+
+    /** Returns the time since the arrival of the oldest request in process; 0 if there is none. */
+    public long oldestAgeNanos(long now) {
+        return arrivals == null ? 0 : now - arrivals.oldestNanos();
+    }
+
+    /** Returns the oldest request in process, or null. */
+    public @Nullable OpenRequest oldest() {
+        return arrivals == null ? null : arrivals.oldest();
     }
 
     /** Counts a four-letter command. */
@@ -244,9 +266,6 @@ public final class ConnectionStats {
     }
 
     private static int intAt(Bytes bytes, int at) {
-        return (bytes.at(at) & 0xff) << 24
-                | (bytes.at(at + 1) & 0xff) << 16
-                | (bytes.at(at + 2) & 0xff) << 8
-                | (bytes.at(at + 3) & 0xff);
+        return RequestHead.intAt(bytes.array(), bytes.offset() + at);
     }
 }

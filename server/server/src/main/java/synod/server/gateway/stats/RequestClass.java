@@ -92,6 +92,11 @@ public enum RequestClass {
         return group == Group.WRITE || group == Group.MULTI || group == Group.SESSION;
     }
 
+    /** Returns true if the reply waits for the other servers. */
+    public boolean needsQuorum() {
+        return (isUpdate() && this != AUTHENTICATE) || group == Group.SYNC;
+    }
+
     /** Returns true if ZooKeeper has a counter for these requests. */
     boolean hasCounter() {
         return this != CONTINUE_SESSION && this != AUTHENTICATE && this != OTHER;

@@ -2,6 +2,7 @@ package synod.server.gateway.stats;
 
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 
 /**
@@ -27,6 +28,7 @@ public final class SampleRing {
     private final int[] weights;
     private final int[] lengths;
     private final Bytes[] addresses;
+    private final @Nullable String[] logins;
     private final TrafficSample.Kind[] kinds;
     private final byte[] pathLengths;
     private final byte[] paths;
@@ -53,6 +55,7 @@ public final class SampleRing {
         weights = new int[capacity];
         lengths = new int[capacity];
         addresses = new Bytes[capacity];
+        logins = new @Nullable String[capacity];
         kinds = new TrafficSample.Kind[capacity];
         pathLengths = new byte[capacity];
         paths = new byte[capacity * PATH_BYTES];
@@ -70,6 +73,7 @@ public final class SampleRing {
         weights = other.weights.clone();
         lengths = other.lengths.clone();
         addresses = other.addresses.clone();
+        logins = other.logins.clone();
         kinds = other.kinds.clone();
         pathLengths = other.pathLengths.clone();
         paths = withPaths ? other.paths.clone() : new byte[0];
@@ -106,13 +110,14 @@ public final class SampleRing {
     }
 
     /** Adds a sample and returns its index. The caller then sets its path. */
-    public int add(TrafficSample.Kind kind, Bytes address, long session, int length, long now) {
+    public int add(TrafficSample.Kind kind, Bytes address, @Nullable String login, long session, int length, long now) {
         int at = (int) (added++ % times.length);
         times[at] = now;
         sessions[at] = session;
         weights[at] = weight;
         lengths[at] = length;
         addresses[at] = address;
+        logins[at] = login;
         kinds[at] = kind;
         estimateInStep += weight;
         if (estimateInStep > 2L * budget * weight) {
@@ -153,7 +158,8 @@ public final class SampleRing {
         for (int i = 0; i < Math.min(added, times.length); i++) {
             if (now - times[i] <= windowNanos) {
                 Bytes path = paths.length == 0 ? Bytes.EMPTY : Bytes.wrap(paths, i * PATH_BYTES, pathLengths[i]);
-                visitor.accept(new TrafficSample(kinds[i], addresses[i], sessions[i], path, lengths[i], weights[i]));
+                visitor.accept(new TrafficSample(
+                        kinds[i], addresses[i], logins[i], sessions[i], path, lengths[i], weights[i]));
             }
         }
     }

@@ -32,10 +32,26 @@ public final class ClientCounts implements ClientMeter {
 
     private final Summary led = new Summary();
     private final Summary followed = new Summary();
+    private LateStarts lateStarts = (_, _, _) -> {};
     private long createdWithTtl;
     private long deletedWithTtl;
     private long continuedHere;
     private long continuedElsewhere;
+
+    /** See {@link ClientMeter#onLateStart}. */
+    public interface LateStarts {
+        void accept(long connection, Bytes frame, boolean isRateLimited);
+    }
+
+    /** Sets the receiver of requests that have waited. Call it before the node starts. */
+    public void reportTo(LateStarts receiver) {
+        lateStarts = receiver;
+    }
+
+    @Override
+    public void onLateStart(long connection, Bytes frame, boolean isRateLimited) {
+        lateStarts.accept(connection, frame, isRateLimited);
+    }
 
     @Override
     public void onTransaction(boolean isLeading, long ageMillis) {
