@@ -8,6 +8,7 @@ import synod.paxos.Ballot;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.LogApplier;
 import synod.replica.log.LogNote;
+import synod.replica.serving.ServingFacts.Trust;
 import synod.replica.wire.peer.PeerMessage;
 
 /**
@@ -22,7 +23,7 @@ final class Divergence {
     private final Ports ports;
     private final PaxosLog log;
     private final LogApplier applier;
-    private final ServingState serving;
+    private final ServingMonitor serving;
     private final LeaderContact contact;
     private final Set<NodeId> linked;
     private long probeAt = Long.MIN_VALUE;
@@ -37,7 +38,7 @@ final class Divergence {
             Ports ports,
             PaxosLog log,
             LogApplier applier,
-            ServingState serving,
+            ServingMonitor serving,
             LeaderContact contact,
             Set<NodeId> linked) {
         this.linked = linked;
@@ -52,7 +53,7 @@ final class Divergence {
     /** An earlier replica of this disk had a wrong state. */
     void repairWith(StateRepair begun) {
         repair = begun;
-        serving.distrust(true);
+        serving.onTrust(Trust.REPAIRING);
         ports.note(new LogNote.Repair(begun.isCopying() ? LogNote.RepairStep.COPYING : LogNote.RepairStep.COMPARING));
     }
 
@@ -134,7 +135,7 @@ final class Divergence {
                 repair = null;
                 ports.markWrongState(0);
                 ports.note(new LogNote.Repair(LogNote.RepairStep.DONE));
-                serving.distrust(false);
+                serving.onTrust(Trust.TRUSTED);
                 contact.onLeaderReachable(now);
             }
         }
@@ -160,7 +161,7 @@ final class Divergence {
     void discardState() {
         if (!isFound) {
             isFound = true;
-            serving.end();
+            serving.onTrust(Trust.WRONG);
             ports.reopen(true);
         }
     }

@@ -22,7 +22,7 @@ final class LeaderContact {
     private final BatchRouter batches;
     private final ReadBarriers barriers;
     private final SessionReports reports;
-    private final ServingState serving;
+    private final ServingMonitor serving;
     private final ReadBarrier.Receiver readable;
     private final Runnable beginServing;
 
@@ -34,7 +34,7 @@ final class LeaderContact {
             BatchRouter batches,
             ReadBarriers barriers,
             SessionReports reports,
-            ServingState serving,
+            ServingMonitor serving,
             ClientSides sides) {
         this.self = settings.self();
         this.retransmitNanos = settings.log().retransmitNanos();
@@ -53,7 +53,7 @@ final class LeaderContact {
     /** The state is as new as the ensemble's was. Below the served level, {@link LogDelivery} asks again after the raise. */
     private void beginServing() {
         if (applier.featureLevel() >= levels.lowestServed()) {
-            serving.begin(log.leader());
+            serving.onCaughtUp();
         } else {
             serving.postpone();
             peers.note(new LogNote.LevelAwaited(applier.featureLevel()));

@@ -32,7 +32,7 @@ final class LogDelivery {
     private final Proposer proposer;
     private final ClientSides sides;
     private final ZooKeeperFront front;
-    private final ServingState serving;
+    private final ServingMonitor serving;
     private final SnapshotSchedule snapshots;
     private final SnapshotFetch fetch;
     private final MemberChanges members;
@@ -159,7 +159,7 @@ final class LogDelivery {
     /** The peers have forgotten the slots that this server needs; {@code from} has a snapshot. */
     void onSnapshotNeeded(NodeId from) {
         fetch.begin(from, now.getAsLong());
-        if (serving.onFarBehind()) {
+        if (serving.onSnapshotNeeded()) {
             contact.onLeaderReachable(now.getAsLong());
         }
     }

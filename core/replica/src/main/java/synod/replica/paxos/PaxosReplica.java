@@ -53,7 +53,7 @@ public final class PaxosReplica implements Node {
     private final Proposer proposer;
     private final ZooKeeperFront front;
     private final ClientSides sides;
-    private final ServingState serving;
+    private final ServingMonitor serving;
     private final SnapshotSchedule snapshots;
     private final SnapshotFetch fetch;
     private final MemberChanges members;
@@ -156,7 +156,7 @@ public final class PaxosReplica implements Node {
     /** While it is held, this server has no clients, and begins no change of the members by itself. */
     public void hold(boolean isNowHeld) {
         isHeld = isNowHeld;
-        serving.hold(isHeld);
+        serving.onHeld(isHeld);
         holdServices();
         if (!isHeld && log.leader() != null) {
             contact.onLeaderReachable(now);
@@ -201,7 +201,7 @@ public final class PaxosReplica implements Node {
             peers.setOvertaken(isOvertaken);
             holdServices();
         }
-        if (serving.check(log, members, isOvertaken, now)) {
+        if (serving.check(isOvertaken, now)) {
             contact.onLeaderReachable(now);
         }
         sides.onTick(log.core().isFollowed(now), log.core().isLeaderWorking(now));
@@ -295,7 +295,7 @@ public final class PaxosReplica implements Node {
         if (divergence.isFound()) {
             return;
         }
-        serving.stopIfAbandoned(log.core().matching(), now);
+        serving.stopIfAbandoned(now);
         admission.release();
         outgoing.seal(applier.appliedBatches(), batches::send);
         contact.endOfBatch(now);
@@ -313,7 +313,7 @@ public final class PaxosReplica implements Node {
     @Override
     public long deadline() {
         long due = Math.min(Math.min(sides.deadline(), fetch.deadline()), members.deadline());
-        due = Math.min(due, Math.min(snapshots.deadline(now), serving.deadline(log)));
+        due = Math.min(due, Math.min(snapshots.deadline(now), serving.deadline()));
         due = Math.min(due, Math.min(batches.deadline(), contact.deadline()));
         due = Math.min(due, Math.min(divergence.deadline(), split.deadline()));
         if (log.membership().hasOneMember()) {
@@ -369,7 +369,7 @@ public final class PaxosReplica implements Node {
 
     @Override
     public boolean isHandedOver() {
-        return serving.isHandingOver()
+        return serving.report().isHandingOver()
                 && (!log.isLeading() || log.membership().voters().size() == 1);
     }
 
@@ -435,7 +435,7 @@ public final class PaxosReplica implements Node {
 
     @Override
     public Status status() {
-        return Status.of(self, log, applier, front, serving.isServing(), serving.isReadOnly(), snapshots.isRunning());
+        return Status.of(self, log, applier, front, serving.isServing(), serving.report().isReadOnly(), snapshots.isRunning());
     }
 
     @Override

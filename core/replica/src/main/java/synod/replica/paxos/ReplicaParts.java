@@ -23,7 +23,7 @@ record ReplicaParts(
         Proposer proposer,
         ZooKeeperFront front,
         ClientSides sides,
-        ServingState serving,
+        ServingMonitor serving,
         SnapshotSchedule snapshots,
         SnapshotFetch fetch,
         MemberChanges members,

@@ -268,8 +268,9 @@ public final class ReplicaStart implements DiskReader {
         ReplicaParts parts(long diskId) {
             ZooKeeperFront front = startServices();
             ZooKeeperClients clients = front.clients();
-            ServingState serving =
-                    new ServingState(settings, clients, ports, ports::note, sides::onServing, start.now());
+            MemberChanges members = startMembers();
+            ServingMonitor serving =
+                    new ServingMonitor(settings, log, members, clients, ports, sides::onServing, start.now());
             LeaseTimes times = new LeaseTimes(settings.zookeeper().tickNanos());
             LeaderAbsence absence = new LeaderAbsence(self, ports, log, linked, times, start.now());
             SessionReports reports = new SessionReports(
@@ -277,7 +278,6 @@ public final class ReplicaStart implements DiskReader {
             clients.leases().reportTo(reports::send);
             LeaderContact contact =
                     new LeaderContact(settings, ports, log, applier, batches, barriers, reports, serving, sides);
-            MemberChanges members = startMembers();
             clients.changeMembersWith(members);
             LogSwitcher.Host host = new LogSwitcher.Host(
                     front.state(),

@@ -14,14 +14,14 @@ final class RollbackPlantedBugTest {
                 PlantedBug.of(
                                 "a leader that wakes up serves although a member has another history",
                                 "fork",
-                                "paxos.ServingState",
+                                "paxos.ServingMonitor",
                                 "now < doubtsQuorumUntil &&",
                                 "false &&")
                         .inScript("leaderWakesAfterARestore"),
                 PlantedBug.of(
                                 "a leader that wakes up forgets another history when the connection ends",
                                 "fork",
-                                "paxos.ServingState",
+                                "paxos.ServingMonitor",
                                 "matching.hasMetDivergedMember(now)",
                                 "!matching.divergedMembers(now).isEmpty()")
                         .inScript("leaderWakesAfterARestore"),

@@ -1,0 +1,339 @@
+package synod.replica.paxos;
+
+import java.util.Objects;
+import java.util.function.Consumer;
+import synod.kernel.NodeId;
+import synod.multipaxos.LogMatching;
+import synod.replica.ReplicaNote;
+import synod.replica.ReplicaSettings;
+import synod.replica.catchup.CatchUpNote;
+import synod.replica.catchup.DiskStall;
+import synod.replica.log.ServingMode;
+import synod.replica.members.MemberChanges;
+import synod.replica.serving.Obstacle;
+import synod.replica.serving.ServingFacts;
+import synod.replica.serving.ServingFacts.Change;
+import synod.replica.serving.ServingFacts.Contact;
+import synod.replica.serving.ServingFacts.Data;
+import synod.replica.serving.ServingFacts.Disk;
+import synod.replica.serving.ServingFacts.History;
+import synod.replica.serving.ServingFacts.Progress;
+import synod.replica.serving.ServingFacts.Trust;
+import synod.replica.serving.ServingReport;
+import synod.replica.serving.ServingRules;
+import synod.replica.serving.ServingState;
+import synod.service.zookeeper.SessionRules;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+
+/**
+ * Collects the facts for {@link ServingRules}, and carries out the transitions that they choose. No guarantee depends on the times that it
+ * measures, so only the time in which this server ran counts.
+ */
+final class ServingMonitor {
+    /**
+     * No other server would serve a client better during an election, and no session expires. The time counts all the same, but so
+     * many times more slowly, because an election can fail for ever.
+     */
+    private static final int RECOVERY_SLOWNESS = 4;
+
+    private final ReplicaSettings settings;
+    private final PaxosLog log;
+    private final MemberChanges members;
+    private final ZooKeeperClients clients;
+    private final Ports ports;
+    private final Consumer<ServingMode> modes;
+    private final long readOnlyNanos;
+    private final long checkNanos;
+    private final DiskStall stall;
+
+    private ServingReport report = ServingReport.FIRST;
+
+    private boolean isHeld;
+    private Trust trust = Trust.TRUSTED;
+    private History history = History.MATCHED;
+    private boolean isRemoved;
+    private Data data = Data.LOADED;
+    private Progress progress = Progress.UNCONFIRMED;
+    private Disk disk = Disk.KEEPS_UP;
+    private boolean isTooOld;
+
+    /** True while the leader's answer to the question how far the log is has not been applied. */
+    private boolean isAsked;
+
+    private long lastBatchNanos;
+
+    /** Until this time, a quorum proves nothing: its answers may have waited during a pause of this server. */
+    private long doubtsQuorumUntil;
+
+    private long checkedAtNanos;
+
+    /** The time without a sign of a leader. */
+    private long missedNanos;
+
+    /** @param modes receives each change of the clients that are served */
+    ServingMonitor(
+            ReplicaSettings settings,
+            PaxosLog log,
+            MemberChanges members,
+            ZooKeeperClients clients,
+            Ports ports,
+            Consumer<ServingMode> modes,
+            long now) {
+        this.settings = settings;
+        this.log = log;
+        this.members = members;
+        this.clients = clients;
+        this.ports = ports;
+        this.modes = modes;
+        this.readOnlyNanos = settings.zookeeper().sessions().readOnlyNanos();
+        this.checkNanos = settings.paxos().electionTimeoutNanos() / 2;
+        this.stall = new DiskStall(2 * checkNanos);
+        this.checkedAtNanos = now;
+        this.lastBatchNanos = now;
+        this.doubtsQuorumUntil = now;
+    }
+
+    ServingReport report() {
+        return report;
+    }
+
+    boolean isServing() {
+        return report.isOpen();
+    }
+
+    // ---- facts that other parts supply
+
+    /** Takes no new clients from now on, because this server is about to stop. */
+    void handOver() {
+        report = report.handOver();
+        if (report.isOpen() || report.isReadOnly()) {
+            modes.accept(report.mode());
+        }
+    }
+
+    void onHeld(boolean isNowHeld) {
+        isHeld = isNowHeld;
+        apply(isHeld ? Change.BARRED : Change.NONE);
+    }
+
+    void onTrust(Trust nowTrusted) {
+        trust = nowTrusted;
+        apply(trust == Trust.WRONG ? Change.BARRED : Change.NONE);
+    }
+
+    /** Returns true if this server has served clients, and must ask the leader again how far the log is. */
+    boolean onSnapshotNeeded() {
+        boolean wasServing = isServing();
+        progress = Progress.NEEDS_SNAPSHOT;
+        apply(Change.NONE);
+        return wasServing;
+    }
+
+    /** A leader was found. Returns true if it must be asked how far the log is before clients are served. */
+    boolean onLeaderReachable() {
+        missedNanos = 0;
+        boolean asks = !isServing() && !isAsked;
+        isAsked = isAsked || asks;
+        return asks;
+    }
+
+    /** The state is as new as the ensemble's was when this server found its leader. */
+    void onCaughtUp() {
+        isAsked = false;
+        isTooOld = clients.leases().isTooFarBehind();
+        progress = log.leader() == null ? Progress.UNCONFIRMED : Progress.CAUGHT_UP;
+        apply(Change.NONE);
+        progress = Progress.UNCONFIRMED;
+    }
+
+    /** The leader has answered, but clients must wait. The next {@link #onLeaderReachable} asks it again. */
+    void postpone() {
+        isAsked = false;
+    }
+
+    // ---- facts that are measured
+
+    /**
+     * Time has passed.
+     *
+     * @param isOvertaken true if this server must leave the clients to another quorum
+     * @return true if an obstacle has ended, and this server must ask the leader how far the log is
+     */
+    boolean check(boolean isOvertaken, long now) {
+        // While the time counts, checks are due at short intervals. In a longer gap this server did not run.
+        long ranNanos = Math.min(now - checkedAtNanos, 2 * checkNanos);
+        checkedAtNanos = now;
+        boolean wasRemoved = isRemoved;
+        isRemoved = members.isRemoved();
+        if (isRemoved) {
+            if (!wasRemoved) {
+                ports.note(new ReplicaNote.Removed());
+                apply(Change.REMOVED);
+            }
+            return false;
+        }
+        boolean isInTouch = log.core().isInTouch(now);
+        boolean returns = wasRemoved || (isInTouch && missedNanos > 0 && !isServing());
+        returns |= measureHistory(isOvertaken, now);
+        measureData();
+        returns |= measureAge();
+        returns = (measureDisk(ranNanos) && isInTouch) || (returns && log.leader() != null);
+        apply(facts(Change.NONE, disk, Contact.RECENT, false, true));
+
+        Contact contact = measureContact(isInTouch, log.core().isElecting(now) ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
+        apply(facts(Change.NONE, disk, contact, missedNanos >= readOnlyNanos, true));
+        if (report.state() instanceof ServingState.Draining) {
+            apply(facts(Change.NONE, disk, contact, false, clients.closeSessionless()));
+        }
+        return returns;
+    }
+
+    /** Returns when {@link #check} is due. */
+    long deadline() {
+        boolean awaitsReadOnly = !report.isReadOnly() && trust == Trust.TRUSTED && readOnlyNanos != SessionRules.NEVER;
+        boolean missesLeader = log.leader() == null || missedNanos > 0;
+        boolean isCounting =
+                report.state() instanceof ServingState.Draining || (missesLeader && (isServing() || awaitsReadOnly));
+        boolean isStalled = stall.nanos() > 0 || (isServing() && waitsForDisk());
+        return (isCounting || isStalled) && !isRemoved ? checkedAtNanos + checkNanos : Long.MAX_VALUE;
+    }
+
+    /** Stops serving as soon as the messages of a batch suggest that the others have left this history. It does not wait for {@link #check}. */
+    void stopIfAbandoned(long now) {
+        // The others do not give up a connected server after a shorter pause.
+        if (now - lastBatchNanos >= settings.paxos().silenceNanos()) {
+            doubtsQuorumUntil = now + settings.paxos().longestSilenceNanos();
+        }
+        lastBatchNanos = now;
+        if (history != History.OVERTAKEN && mayBeAbandoned(now)) {
+            history = History.OVERTAKEN;
+            apply(Change.NONE);
+        }
+    }
+
+    /** After a pause, one member with another history is enough, because the rest of its quorum may be out of reach. */
+    private boolean mayBeAbandoned(long now) {
+        LogMatching matching = log.core().matching();
+        return matching.isOutnumbered(now) || (now < doubtsQuorumUntil && matching.hasMetDivergedMember(now));
+    }
+
+    /** Returns true if a divergence has ended that has kept clients away despite a quorum. */
+    private boolean measureHistory(boolean isOvertaken, long now) {
+        boolean wasOvertaken = history == History.OVERTAKEN;
+        if (isOvertaken || mayBeAbandoned(now)) {
+            history = History.OVERTAKEN;
+            return false;
+        }
+        boolean isDisputed = !isServing() && !log.core().matching().divergedMembers(now).isEmpty();
+        history = isDisputed ? History.DISPUTED : History.MATCHED;
+        return wasOvertaken;
+    }
+
+    private void measureData() {
+        if (log.chosenUpTo() == 0 && (log.ensembleId() != 0 || members.isUnlisted())) {
+            data = Data.MISSING;
+        } else {
+            data = log.isPartlyLoaded() ? Data.REPLAYING : Data.LOADED;
+        }
+    }
+
+    /** Returns true if the state is recent enough again. */
+    private boolean measureAge() {
+        boolean wasTooOld = isTooOld;
+        isTooOld = clients.leases().isTooFarBehind();
+        return wasTooOld && !isTooOld;
+    }
+
+    private boolean waitsForDisk() {
+        return log.core().missingSlots() > 0 && log.isDiskSlow();
+    }
+
+    /** Returns true if a stall has ended that has kept clients away. */
+    private boolean measureDisk(long ranNanos) {
+        if (waitsForDisk()) {
+            stall.onWaiting(log.chosenUpTo(), log.core().missingSlots(), ranNanos);
+        } else {
+            stall.end();
+        }
+        Disk before = disk;
+        if (log.isJournalFull()) {
+            disk = stall.nanos() >= Math.min(checkNanos, settings.leaderlessNanos()) ? Disk.FULL : Disk.KEEPS_UP;
+        } else {
+            disk = stall.nanos() >= settings.leaderlessNanos() ? Disk.STALLED : Disk.KEEPS_UP;
+        }
+        return before != Disk.KEEPS_UP && disk == Disk.KEEPS_UP;
+    }
+
+    private Contact measureContact(boolean isInTouch, long ranNanos) {
+        NodeId leader = log.leader();
+        missedNanos = isInTouch ? 0 : missedNanos + ranNanos;
+        if (leader != null && log.core().unheardNanos() >= settings.unheardNanos()) {
+            ports.note(new ReplicaNote.NotHeard(leader, log.core().unheardNanos()));
+            ports.relink(leader);
+            return Contact.ONE_WAY;
+        }
+        return missedNanos >= settings.leaderlessNanos() ? Contact.LOST : Contact.RECENT;
+    }
+
+    // ---- transitions
+
+    /** Applies the rules between two checks, where the disk and the leader are not judged. */
+    private void apply(Change change) {
+        ServingMode before = report.state().mode();
+        apply(facts(change, Disk.KEEPS_UP, Contact.RECENT, false, true));
+        if (change != Change.NONE && report.state().mode() == before) {
+            modes.accept(report.mode());
+        }
+    }
+
+    private ServingFacts facts(Change change, Disk ofDisk, Contact contact, boolean isReadOnlyDue, boolean hasSessions) {
+        return new ServingFacts(
+                change,
+                isHeld,
+                trust,
+                history,
+                isRemoved,
+                data,
+                progress,
+                contact,
+                isReadOnlyDue,
+                ofDisk,
+                isTooOld,
+                hasSessions);
+    }
+
+    private void apply(ServingFacts facts) {
+        ServingState next = ServingRules.next(report.state(), facts);
+        while (!next.equals(report.state())) {
+            enter(next);
+            next = ServingRules.next(next, facts);
+        }
+    }
+
+    private void enter(ServingState next) {
+        ServingState before = report.state();
+        report = report.become(next);
+        if (before instanceof ServingState.Open && next instanceof ServingState.Draining(Obstacle lapse)) {
+            noteLapse(lapse);
+        }
+        if (next.mode() != before.mode()) {
+            modes.accept(report.mode());
+        }
+        if (report.isOpen()) {
+            ports.note(new ReplicaNote.Serving(Objects.requireNonNull(log.leader())));
+        } else if (report.isReadOnly()) {
+            ports.note(new ReplicaNote.ReadOnly(missedNanos));
+        }
+    }
+
+    private void noteLapse(Obstacle lapse) {
+        if (lapse == Obstacle.TOO_OLD) {
+            clients.leases().noteLag();
+            ports.note(missedNanos > 0 ? new ReplicaNote.NotServing(missedNanos) : new ReplicaNote.TooFarBehind());
+        } else if (lapse == Obstacle.DISK) {
+            ports.note(new CatchUpNote.WaitsForDisk(log.core().missingSlots()));
+        } else if (lapse == Obstacle.NO_LEADER) {
+            ports.note(new ReplicaNote.NotServing(missedNanos));
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package synod.replica.serving;
+
+import org.jspecify.annotations.Nullable;
+import synod.replica.serving.ServingFacts.Change;
+import synod.replica.serving.ServingFacts.Data;
+import synod.replica.serving.ServingFacts.Disk;
+import synod.replica.serving.ServingFacts.History;
+import synod.replica.serving.ServingFacts.Progress;
+import synod.replica.serving.ServingFacts.Trust;
+import synod.replica.serving.ServingState.Closed;
+import synod.replica.serving.ServingState.Draining;
+import synod.replica.serving.ServingState.Joining;
+import synod.replica.serving.ServingState.Leaving;
+import synod.replica.serving.ServingState.Open;
+import synod.replica.serving.ServingState.ReadOnly;
+
+/**
+ * Maps the serving state and the facts to the next state. It is a pure function, so a test can try all its inputs.
+ *
+ * <p>There are two kinds of obstacles. A <i>bar</i> means that the data may be wrong, so all clients must leave at once. A <i>lapse</i> only
+ * means that another server would serve better. No guarantee depends on noticing a lapse, because the session leases protect the clients.
+ */
+public final class ServingRules {
+    private ServingRules() {}
+
+    /** Returns the state after one transition. The caller repeats this until the state stays, because each transition has its effects. */
+    public static ServingState next(ServingState state, ServingFacts facts) {
+        if (facts.change() == Change.REMOVED) {
+            return ServingState.LEAVING;
+        }
+        Obstacle bar = barOf(facts);
+        if (bar != null) {
+            return state instanceof Leaving && facts.change() != Change.BARRED ? state : new Closed(bar);
+        }
+        if (facts.isRemoved()) {
+            return state instanceof Leaving ? state : new Closed(Obstacle.REMOVED);
+        }
+        if (facts.progress() == Progress.CAUGHT_UP && lapseOf(facts) == null) {
+            return ServingState.OPEN;
+        }
+        return switch (state) {
+            case Open _ -> afterOpen(facts);
+            case Draining _ -> keepsConnections(facts) ? new Draining(obstacleOf(facts)) : withoutClients(facts);
+            case ReadOnly _ -> mayShowState(facts) ? state : withoutClients(facts);
+            case Leaving _ -> beginsReadOnly(facts) ? ServingState.READ_ONLY : state;
+            case Joining _, Closed _ -> beginsReadOnly(facts) ? ServingState.READ_ONLY : withoutClients(facts);
+        };
+    }
+
+    private static @Nullable Obstacle barOf(ServingFacts facts) {
+        if (facts.trust() != Trust.TRUSTED) {
+            return facts.trust() == Trust.WRONG ? Obstacle.WRONG_STATE : Obstacle.REPAIR;
+        }
+        if (facts.isHeld()) {
+            return Obstacle.HELD;
+        }
+        return facts.history() == History.OVERTAKEN ? Obstacle.OVERTAKEN : null;
+    }
+
+    private static @Nullable Obstacle lapseOf(ServingFacts facts) {
+        if (facts.isTooOld()) {
+            return Obstacle.TOO_OLD;
+        }
+        if (facts.disk() != Disk.KEEPS_UP) {
+            return Obstacle.DISK;
+        }
+        return switch (facts.contact()) {
+            case RECENT -> null;
+            case ONE_WAY -> Obstacle.UNHEARD;
+            case LOST -> Obstacle.NO_LEADER;
+        };
+    }
+
+    private static ServingState afterOpen(ServingFacts facts) {
+        if (facts.progress() == Progress.NEEDS_SNAPSHOT) {
+            // Until the snapshot is loaded, no write could be answered. So the clients should find another server now.
+            return withoutClients(facts);
+        }
+        Obstacle lapse = lapseOf(facts);
+        return lapse == null ? ServingState.OPEN : new Draining(lapse);
+    }
+
+    private static boolean keepsConnections(ServingFacts facts) {
+        return facts.hasSessions()
+                && facts.history() == History.MATCHED
+                && facts.progress() != Progress.NEEDS_SNAPSHOT
+                && facts.disk() != Disk.FULL
+                && !beginsReadOnly(facts);
+    }
+
+    /** No quorum vouches for a read-only server. An empty one would tell its clients that their znodes do not exist. */
+    private static boolean mayShowState(ServingFacts facts) {
+        return facts.history() == History.MATCHED && facts.data() != Data.MISSING;
+    }
+
+    private static boolean beginsReadOnly(ServingFacts facts) {
+        return facts.isReadOnlyDue() && mayShowState(facts) && facts.data() == Data.LOADED;
+    }
+
+    private static ServingState withoutClients(ServingFacts facts) {
+        Obstacle obstacle = obstacleOf(facts);
+        return obstacle == Obstacle.CATCHING_UP ? ServingState.JOINING : new Closed(obstacle);
+    }
+
+    /** Returns the most specific reason why a member without a bar is not open. */
+    private static Obstacle obstacleOf(ServingFacts facts) {
+        if (facts.history() == History.DISPUTED) {
+            return Obstacle.DISPUTED;
+        }
+        if (facts.data() == Data.MISSING) {
+            return Obstacle.NO_DATA;
+        }
+        Obstacle lapse = lapseOf(facts);
+        if (lapse != null) {
+            return lapse;
+        }
+        return facts.progress() == Progress.NEEDS_SNAPSHOT ? Obstacle.SNAPSHOT : Obstacle.CATCHING_UP;
+    }
+}
