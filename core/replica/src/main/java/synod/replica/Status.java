@@ -5,6 +5,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OrderedLog;
+import synod.replica.serving.ServingReport;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.commands.ZooKeeperState;
 
@@ -14,8 +15,7 @@ import synod.service.zookeeper.commands.ZooKeeperState;
  * @param role its role in the ensemble
  * @param leader the known leader, or null
  * @param round the number of the leadership, or of the last attempt to lead
- * @param serving true if all clients are served
- * @param readOnly true if only clients are served that accept a read-only server
+ * @param report the clients that are served, and the reason
  * @param voting true if this server votes
  * @param voters the number of voters
  * @param ensembleId the random number of the ensemble; 0 before it is formed; always 1 with ZAB
@@ -37,8 +37,7 @@ public record Status(
         Role role,
         @Nullable NodeId leader,
         long round,
-        boolean serving,
-        boolean readOnly,
+        ServingReport report,
         boolean voting,
         int voters,
         long ensembleId,
@@ -69,14 +68,23 @@ public record Status(
         LOOKING
     }
 
+    /** Returns true if all clients are served. */
+    public boolean serving() {
+        return report.isOpen();
+    }
+
+    /** Returns true if only clients are served that accept a read-only server. */
+    public boolean readOnly() {
+        return report.isReadOnly();
+    }
+
     /** Returns the status of a server with Multi-Paxos. */
     public static Status of(
             NodeId self,
             OrderedLog log,
             LogApplier applier,
             ZooKeeperFront front,
-            boolean serving,
-            boolean readOnly,
+            ServingReport report,
             boolean snapshotRunning) {
         ZooKeeperState state = front.state();
         ZooKeeperClients clients = front.clients();
@@ -84,8 +92,7 @@ public record Status(
                 role(self, log),
                 log.leader(),
                 log.round(),
-                serving,
-                readOnly,
+                report,
                 log.isVoting(),
                 log.membership().voters().size(),
                 log.ensembleId(),

@@ -435,7 +435,7 @@ public final class PaxosReplica implements Node {
 
     @Override
     public Status status() {
-        return Status.of(self, log, applier, front, serving.isServing(), serving.report().isReadOnly(), snapshots.isRunning());
+        return Status.of(self, log, applier, front, serving.report(), snapshots.isRunning());
     }
 
     @Override

@@ -764,7 +764,7 @@ public final class ZabReplica implements Node {
 
     @Override
     public boolean isHandedOver() {
-        return service.isHandingOver();
+        return service.report().isHandingOver();
     }
 
     @Override

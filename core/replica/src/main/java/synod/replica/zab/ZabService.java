@@ -11,6 +11,9 @@ import synod.replica.ZooKeeperFront;
 import synod.replica.log.ProposalSizes;
 import synod.replica.log.ServerStart;
 import synod.replica.log.ServingMode;
+import synod.replica.serving.Obstacle;
+import synod.replica.serving.ServingReport;
+import synod.replica.serving.ServingState;
 import synod.replica.wire.quorum.QuorumPacket;
 import synod.replica.wire.quorum.SessionPackets;
 import synod.service.zookeeper.SessionRules;
@@ -36,9 +39,9 @@ final class ZabService {
     private final ZooKeeperFront front;
     private ZooKeeperCommands commands;
     private OrderedTransactions transactions;
-    private boolean isServing;
-    private boolean isReadOnly;
-    private boolean isHandingOver;
+
+    /** The core decides whether this server is in sync, and no connection outlasts that. So it needs none of the rules for lapses. */
+    private ServingReport serving = ServingReport.FIRST;
 
     /**
      * The time at which this server lost its leader. {@link #NEVER} if it has one, or if its state may lack transactions that it
@@ -85,7 +88,7 @@ final class ZabService {
         ZooKeeperClients clients =
                 new ZooKeeperService(settings.zookeeper()).clientSide(commands, locals, writes, ports, start);
         clients.leases().reportTo(report -> {
-            if (isServing) {
+            if (isServing()) {
                 writes.report(report);
             }
         });
@@ -106,16 +109,18 @@ final class ZabService {
     }
 
     boolean isServing() {
-        return isServing;
+        return serving.isOpen();
     }
 
-    boolean isReadOnly() {
-        return isReadOnly;
+    ServingReport report() {
+        return serving;
     }
 
     /** Replaces the state by the one that the leader has sent. No client is connected meanwhile. */
     void replaceState(ZooKeeperCommands arrived, long now, long wallMillis) {
-        isReadOnly = false;
+        if (serving.isReadOnly()) {
+            serving = serving.become(new ServingState.Closed(Obstacle.SNAPSHOT));
+        }
         leaderlessSince = NEVER;
         front.clients().onServing(ServingMode.NONE);
         front.clients().endOfBatch();
@@ -147,60 +152,52 @@ final class ZabService {
      * no peer has another history.
      */
     void serveWith(Zab core, long now, boolean isDiverged) {
-        if (core.isServing() && !isServing) {
+        if (core.isServing() && !isServing()) {
             beginServing(core);
-        } else if (!core.isServing() && isServing) {
+        } else if (!core.isServing() && isServing()) {
             endServing(now);
-        } else if (isDiverged && !isServing) {
+        } else if (isDiverged && !isServing()) {
             leaderlessSince = NEVER;
-            if (isReadOnly) {
-                isReadOnly = false;
-                front.clients().onServing(mode());
+            if (serving.isReadOnly()) {
+                enter(new ServingState.Closed(Obstacle.DISPUTED));
             }
         } else if (now >= deadline()) {
-            isReadOnly = true;
             ports.note(new ReplicaNote.ReadOnly(now - leaderlessSince));
-            front.clients().onServing(mode());
+            enter(ServingState.READ_ONLY);
         }
     }
 
     private void beginServing(Zab core) {
         FuzzySnapshot.requireAcls(commands.state().tree());
-        isServing = true;
-        isReadOnly = false;
+        serving = serving.become(ServingState.OPEN);
         leaderlessSince = NEVER;
         front.clients().acceptEpochStart(Zxid.of(core.epoch(), 0));
         commands.showVersion(core.members().membership(), core.members().version());
         ports.note(new ReplicaNote.Serving(Objects.requireNonNull(core.leader())));
         front.clients().leases().onExpiryPaused(0);
         front.clients().leases().onLeaderReachable();
-        front.clients().onServing(mode());
+        front.clients().onServing(serving.mode());
     }
 
     private void endServing(long now) {
-        isServing = false;
+        serving = serving.become(new ServingState.Closed(Obstacle.NO_LEADER));
         leaderlessSince = now;
         writes.reset(front.state().sessions());
         ports.note(new ReplicaNote.NotServing(0));
-        front.clients().onServing(mode());
+        front.clients().onServing(serving.mode());
         front.clients().endLocalSessions();
     }
 
     /** Returns the time at which the read-only mode begins. */
     long deadline() {
         long waitNanos = settings.zookeeper().sessions().readOnlyNanos();
-        boolean isDue = !isReadOnly && leaderlessSince != NEVER && waitNanos != SessionRules.NEVER;
+        boolean isDue = !serving.isReadOnly() && leaderlessSince != NEVER && waitNanos != SessionRules.NEVER;
         return isDue ? leaderlessSince + waitNanos : NEVER;
     }
 
-    private ServingMode mode() {
-        if (!isServing && !isReadOnly) {
-            return ServingMode.NONE;
-        }
-        if (isHandingOver) {
-            return ServingMode.CONNECTED;
-        }
-        return isServing ? ServingMode.ALL : ServingMode.READ_ONLY;
+    private void enter(ServingState next) {
+        serving = serving.become(next);
+        front.clients().onServing(serving.mode());
     }
 
     /** The leader, which can be this server, has answered a question about a session or the end of the history. */
@@ -222,12 +219,8 @@ final class ZabService {
 
     /** Takes no new clients from now on. */
     void handOver() {
-        isHandingOver = true;
-        front.clients().onServing(mode());
-    }
-
-    boolean isHandingOver() {
-        return isHandingOver;
+        serving = serving.handOver();
+        front.clients().onServing(serving.mode());
     }
 
     ReplicaStats figures() {

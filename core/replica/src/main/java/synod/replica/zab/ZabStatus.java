@@ -1,6 +1,9 @@
 package synod.replica.zab;
 
 import synod.replica.Status;
+import synod.replica.serving.Obstacle;
+import synod.replica.serving.ServingReport;
+import synod.replica.serving.ServingState;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.zab.Zab;
@@ -18,12 +21,15 @@ final class ZabStatus {
     static Status of(Zab core, ZabReplicaSettings settings, ZabService service, boolean isSnapshotRunning) {
         ZooKeeperState state = service.front().state();
         ZooKeeperClients clients = service.front().clients();
+        ServingReport report = service.isServing() && clients.leases().isTooFarBehind()
+                // The leases refuse each client, although the core is in sync.
+                ? service.report().become(new ServingState.Draining(Obstacle.TOO_OLD))
+                : service.report();
         return new Status(
                 role(core),
                 core.leader(),
                 core.epoch(),
-                service.isServing() && !clients.leases().isTooFarBehind(),
-                service.isReadOnly(),
+                report,
                 core.members().membership().indexOf(settings.self()) >= 0,
                 core.members().membership().voters().size(),
                 ENSEMBLE,

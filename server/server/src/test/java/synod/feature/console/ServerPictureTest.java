@@ -16,6 +16,8 @@ import synod.replica.Capability;
 import synod.replica.Status;
 import synod.replica.identity.IdentityStatus;
 import synod.replica.members.list.ServerList;
+import synod.replica.serving.ServingReport;
+import synod.replica.serving.ServingState;
 import synod.server.state.MemberFigures;
 import synod.server.state.PublishedState;
 import synod.service.flow.LimitNames;
@@ -72,8 +74,7 @@ class ServerPictureTest {
                 Status.Role.FOLLOWER,
                 leader,
                 1,
-                leader != null,
-                false,
+                leader == null ? ServingReport.FIRST : ServingReport.FIRST.become(ServingState.OPEN),
                 votes,
                 voters,
                 1,

@@ -23,6 +23,7 @@ import synod.paxos.Ballot;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
 import synod.replica.log.LogNote;
+import synod.replica.serving.ServingReport;
 import synod.server.process.StallHistory;
 import synod.service.flow.AdmissionNote;
 import synod.service.zookeeper.ClientNote;
@@ -131,8 +132,7 @@ final class OperatorLogTest {
                 Status.Role.LOOKING,
                 leader,
                 1,
-                false,
-                false,
+                ServingReport.FIRST,
                 true,
                 3,
                 ensembleId,
