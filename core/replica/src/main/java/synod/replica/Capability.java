@@ -7,38 +7,17 @@ import synod.replica.wire.quorum.ServerProtocol;
 
 /** Something that a server can do with only one of the protocols. ZAB is a bridge for migrations, and gets no further service. */
 public enum Capability {
-    /** The log carries other services than ZooKeeper's, such as locks and the outcomes of transactions. */
+    /**
+     * The server has Synod's additions to ZooKeeper: locks, the outcomes of transactions, tokens, mirrors, the history of znodes, flow
+     * control, backups and linearizable reads.
+     */
     SERVICES,
 
-    /** The ensemble can be a mirror, or the source of mirrors and of the change stream. */
-    MIRRORS,
-
-    /** The journal can be replayed, to find earlier changes of znodes. */
-    HISTORY,
-
-    /** Requests wait or are refused at a limit of the operator, and during an overload. */
-    FLOW_CONTROL,
-
-    /** A snapshot can be downloaded as a backup. */
-    SNAPSHOT_DOWNLOAD,
-
-    /** The server takes requests of operators to change the members. */
-    MEMBER_REQUESTS,
-
-    /** The log has the members, so they do not depend on the configuration files. */
+    /** The log has the members and their feature level, so requests of operators can change both. */
     STORED_MEMBERS,
 
-    /** The servers tell each other about their disks. */
-    DISK_REPORTS,
-
-    /** Each server is linked to all others, and knows their progress. */
-    PEER_PROGRESS,
-
-    /** The feature level can rise. */
-    UPGRADES,
-
-    /** Reads can wait for all writes that were complete before them. */
-    LINEARIZABLE_READS,
+    /** Each server is linked to all others, and knows their progress and the state of their disks. */
+    PEER_REPORTS,
 
     /** The server can form an ensemble with servers of Apache ZooKeeper, and take over their files. Only ZAB has this. */
     ZOOKEEPER_PEERS;

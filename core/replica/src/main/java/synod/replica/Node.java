@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -16,14 +15,9 @@ import synod.replica.members.list.ServerList;
 import synod.replica.migration.Switcher;
 import synod.replica.wire.peer.ClusterId;
 import synod.replica.wire.quorum.ElectionMessage;
-import synod.service.flow.Admission;
 import synod.service.mirror.tasks.MirrorTasks;
-import synod.service.zookeeper.ClientMeter;
-import synod.service.zookeeper.SaslStep;
-import synod.service.zookeeper.WriteLimit;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Tree;
-import synod.tree.Identity;
 
 /**
  * One server without its threads, sockets and files, as the event loop sees it. The messages of other servers are inputs of
@@ -71,51 +65,6 @@ public interface Node {
     void onDurable(long position);
 
     /**
-     * A client has connected.
-     *
-     * @param address a literal without a port
-     * @param proved the identities that the client proved before its first request, such as a TLS certificate
-     */
-    default void onClientConnected(long connection, Bytes address, List<Identity> proved) {
-        front().entrance().onConnected(connection, address, proved);
-    }
-
-    /** A client has sent a frame, here without its length. The array is given away. */
-    default void onClientFrame(long connection, Bytes frame) {
-        front().entrance().onRequest(connection, frame);
-    }
-
-    /** A client has sent a frame that waited too long before it came here: an operation is refused in order. */
-    default void onLateClientFrame(long connection, Bytes frame) {
-        front().onLateRequest(connection, frame);
-    }
-
-    /** A login token of a client was checked, as {@link synod.replica.log.ClientPort#logIn} asked. */
-    default void onSaslStep(long connection, SaslStep step) {
-        front().clients().onSaslStep(connection, step);
-    }
-
-    /** Refuses some writes of this server's clients from now on, or none. The disk or the audit log may have no room. */
-    default void limitWrites(WriteLimit limit) {
-        front().limitWrites(limit);
-    }
-
-    /** A connection takes bytes again, see {@link synod.replica.log.ReplyBacklog#isWritable}. */
-    default void onClientWritable(long connection) {
-        front().clients().onWritable(connection);
-    }
-
-    /** The full socket of a connection has room again, see {@link synod.replica.log.ClientPort#resumeSending}. */
-    default void onClientDraining(long connection) {
-        front().clients().onDraining(connection);
-    }
-
-    /** The connection of a client is gone. */
-    default void onClientGone(long connection) {
-        front().entrance().onGone(connection);
-    }
-
-    /**
      * Asks for a snapshot of the present state, or of a later one. {@link
      * synod.replica.snapshot.SnapshotNote.SnapshotSaved} reports it.
      */
@@ -123,10 +72,10 @@ public interface Node {
 
     /**
      * Runs an action when a quorum has confirmed that the state has every write that was acknowledged before now. Without a quorum it
-     * waits, so the caller must limit its calls. Needs {@link Capability#SNAPSHOT_DOWNLOAD}.
+     * waits, so the caller must limit its calls. Needs {@link Capability#SERVICES}.
      */
     default void sync(Runnable then) {
-        throw Capability.SNAPSHOT_DOWNLOAD.missing();
+        throw Capability.SERVICES.missing();
     }
 
     /** The kernel has the records of the journal up to this position. A host without early votes need not report it. */
@@ -160,16 +109,6 @@ public interface Node {
     /** Returns true if the other servers do not need this one any more. */
     boolean isHandedOver();
 
-    /** Disconnects clients of ZooKeeper until at most this many are left, before a clean stop. */
-    default void keepClients(int connections) {
-        front().clients().keepAtMost(connections);
-    }
-
-    /** Registers the receiver of events for metrics. */
-    default void measureWith(ClientMeter meter) {
-        front().measureWith(meter);
-    }
-
     /** Returns the present status. */
     Status status();
 
@@ -191,14 +130,9 @@ public interface Node {
         // Only the admission of requests needs it.
     }
 
-    /** Returns the admission of requests. Needs {@link Capability#FLOW_CONTROL}. */
-    default Admission admission() {
-        return front().admission();
-    }
-
-    /** Returns the reports of the servers about their disks. Needs {@link Capability#DISK_REPORTS}. */
+    /** Returns the reports of the servers about their disks. Needs {@link Capability#PEER_REPORTS}. */
     default ServerReports reports() {
-        throw Capability.DISK_REPORTS.missing();
+        throw Capability.PEER_REPORTS.missing();
     }
 
     /** Returns the client side of the service with this id. Needs {@link Capability#SERVICES}. */
@@ -206,9 +140,9 @@ public interface Node {
         throw Capability.SERVICES.missing();
     }
 
-    /** Returns the tasks of mirrors. Needs {@link Capability#MIRRORS}, and a host with a port for them. */
+    /** Returns the tasks of mirrors. Needs {@link Capability#SERVICES}, and a host with a port for them. */
     default MirrorTasks mirrors() {
-        throw Capability.MIRRORS.missing();
+        throw Capability.SERVICES.missing();
     }
 
     /** Returns the feature level of the applied state; 0 if there is none yet. */
@@ -236,17 +170,17 @@ public interface Node {
     /** Returns the newest members that this server knows. */
     Membership membership();
 
-    /** Returns the changes of the members that this server was asked for. Needs {@link Capability#MEMBER_REQUESTS}. */
+    /** Returns the changes of the members that this server was asked for. Needs {@link Capability#STORED_MEMBERS}. */
     default MemberChanges members() {
-        throw Capability.MEMBER_REQUESTS.missing();
+        throw Capability.STORED_MEMBERS.missing();
     }
 
-    /** Returns the feature levels that the linked peers support; none without {@link Capability#UPGRADES}. */
+    /** Returns the feature levels that the linked peers support; none without {@link Capability#STORED_MEMBERS}. */
     default SortedMap<NodeId, LevelRange> linkedLevels() {
         return Collections.emptySortedMap();
     }
 
-    /** Asks the leader to raise the feature level. Has no effect without {@link Capability#UPGRADES}. */
+    /** Asks the leader to raise the feature level. Has no effect without {@link Capability#STORED_MEMBERS}. */
     default void finishUpgrade() {}
 
     /** Returns the switch to the other protocol. */

@@ -1,5 +1,6 @@
 package synod.replica;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.log.ClientSide;
@@ -9,6 +10,7 @@ import synod.service.zookeeper.ClientMeter;
 import synod.service.zookeeper.WriteLimit;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.tree.Identity;
 import synod.wire.zookeeper.OpCode;
 
 /**
@@ -54,19 +56,36 @@ public final class ZooKeeperFront {
         return clients;
     }
 
-    /** See {@link Node#admission}. */
+    /** Returns the admission of requests. Needs {@link Capability#SERVICES}. */
     public Admission admission() {
         if (admission == null) {
-            throw Capability.FLOW_CONTROL.missing();
+            throw Capability.SERVICES.missing();
         }
         return admission;
     }
 
-    ClientSide entrance() {
-        return entrance;
+    /**
+     * A client has connected.
+     *
+     * @param address a literal without a port
+     * @param proved the identities that the client proved before its first request, such as a TLS certificate
+     */
+    public void onConnected(long connection, Bytes address, List<Identity> proved) {
+        entrance.onConnected(connection, address, proved);
     }
 
-    void onLateRequest(long connection, Bytes frame) {
+    /** A client has sent a frame, here without its length. The array is given away. */
+    public void onFrame(long connection, Bytes frame) {
+        entrance.onRequest(connection, frame);
+    }
+
+    /** The connection of a client is gone. */
+    public void onGone(long connection) {
+        entrance.onGone(connection);
+    }
+
+    /** A client has sent a frame that waited too long before it came here: an operation is refused in order. */
+    public void onLateFrame(long connection, Bytes frame) {
         if (OpCode.restoresWatches(RequestCost.type(frame))) {
             entrance.onRequest(connection, frame);
         } else if (admission == null) {
@@ -76,12 +95,14 @@ public final class ZooKeeperFront {
         }
     }
 
-    void limitWrites(WriteLimit limit) {
+    /** Refuses some writes of this server's clients from now on, or none. The disk or the audit log may have no room. */
+    public void limitWrites(WriteLimit limit) {
         writeLimit = limit;
         clients.limitWrites(limit);
     }
 
-    void measureWith(ClientMeter receiver) {
+    /** Registers the receiver of events for metrics. */
+    public void measureWith(ClientMeter receiver) {
         meter = receiver;
         clients.measureWith(receiver);
     }

@@ -31,7 +31,7 @@ abstract class AdmissionFixture {
     }
 
     Admission admission() {
-        return server.replica().admission();
+        return server.replica().front().admission();
     }
 
     void limit(String place, String text) {

@@ -272,7 +272,7 @@ class AdmissionTest extends AdmissionFixture {
             admin.create(path, "", 0);
         }
         admin.create("/synod/limits/subtree/a", "rate=30", 0);
-        Admission follower = three.follower().replica().admission();
+        Admission follower = three.follower().replica().front().admission();
         three.runUntil(
                 "a follower has the limit", () -> !follower.stats().limits().isEmpty());
         assertThat(follower.stats().limits().get(0).share()).isBetween(0.33, 0.34);

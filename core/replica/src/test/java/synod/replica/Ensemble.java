@@ -323,7 +323,8 @@ final class Ensemble {
         void connect(TestClient client) {
             clients.put(client.connection, client);
             pending.add(() -> replica()
-                    .onClientConnected(
+                    .front()
+                    .onConnected(
                             client.connection,
                             Bytes.wrap("127.0.0.1".getBytes(java.nio.charset.StandardCharsets.US_ASCII)),
                             client.proved));
@@ -333,21 +334,21 @@ final class Ensemble {
             boolean isLate = client.isLate;
             pending.add(() -> {
                 if (isLate) {
-                    replica().onLateClientFrame(client.connection, frame);
+                    replica().front().onLateFrame(client.connection, frame);
                 } else {
-                    replica().onClientFrame(client.connection, frame);
+                    replica().front().onFrame(client.connection, frame);
                 }
             });
         }
 
         void disconnect(TestClient client) {
             clients.remove(client.connection);
-            pending.add(() -> replica().onClientGone(client.connection));
+            pending.add(() -> replica().front().onGone(client.connection));
         }
 
         void judge(TestClient client, SaslStep step) {
             logins.remove(client.connection);
-            pending.add(() -> replica().onSaslStep(client.connection, step));
+            pending.add(() -> replica().front().clients().onSaslStep(client.connection, step));
         }
 
         /** Gives an input to the next turn. */

@@ -312,7 +312,7 @@ final class KeeperClientsTest {
                 settings -> settings.withSessions(new SessionRules(true, true, SessionRules.NEVER, 40)));
         TestClient client = connect(1);
         assertBody(client.call(502, TestClient.createBody("/e", "", 1)), "/e");
-        ensemble.node(1).replica().limitWrites(WriteLimit.GROWTH);
+        ensemble.node(1).replica().front().limitWrites(WriteLimit.GROWTH);
         assertThat(client.call(502, TestClient.createBody("/f", "", 0)).error())
                 .isEqualTo(ErrorCode.SYSTEM_ERROR.code());
         assertBody(client.call(503, body("/e", 1)));

@@ -51,7 +51,7 @@ class WaitingClientsTest extends AdmissionFixture {
         frame.writeInt(OpCode.GET_DATA);
         ByteWriter body = TestClient.readBody("/a", false);
         frame.write(body.array(), 0, body.length());
-        server.replica().onClientFrame(client.connection, frame.toBytes());
+        server.replica().front().onFrame(client.connection, frame.toBytes());
         assertThat(admission().stats().waitingRequests()).isZero();
         assertThat(client.await().xid()).isEqualTo(1);
         assertThat(admission().stats().limits())

@@ -23,7 +23,7 @@ final class WriteLimitTest {
     }
 
     private void limit(WriteLimit limit) {
-        ensemble.node(1).replica().limitWrites(limit);
+        ensemble.node(1).replica().front().limitWrites(limit);
     }
 
     private static TestClient.Answer delete(TestClient client, String path) {

@@ -379,7 +379,7 @@ public final class Server implements AutoCloseable {
     /** Returns the content of {@code /zookeeper/config}; empty if it must not be written now. For the event loop only. */
     private String reliableMembers() {
         Node replica = node.replica();
-        if (replica != null && replica.supports(Capability.MEMBER_REQUESTS)) {
+        if (replica != null && replica.supports(Capability.STORED_MEMBERS)) {
             // With edited addresses, the members are about to follow the file. Outdated members may have former
             // addresses. An unlisted observer needs its own line for its next start.
             boolean isUnlisted =

@@ -78,6 +78,6 @@ final class FeaturesTest extends ServersTestCase {
     }
 
     private static double heapLoad(@Nullable Node replica) {
-        return replica == null ? 0 : replica.admission().stats().load(LoadSignal.HEAP);
+        return replica == null ? 0 : replica.front().admission().stats().load(LoadSignal.HEAP);
     }
 }

@@ -134,7 +134,7 @@ public final class MemberLines {
         }
         ServerList members = ServerList.of(replica.membership());
         boolean areLinesInForce = lines.listed().length() == 0 || lines.listed().equals(members.addresses());
-        if (replica.supports(Capability.MEMBER_REQUESTS)) {
+        if (replica.supports(Capability.STORED_MEMBERS)) {
             MemberChanges changes = replica.members();
             if (version >= 0 && version != changes.newestVersion()) {
                 // New addresses that this change has missed still count as an edit.

@@ -141,7 +141,7 @@ public final class Turns<N extends Node> {
                 host.refuse(connection);
             } else {
                 host.onInput("client frame", connection, frame.length());
-                node.onClientFrame(connection, frame);
+                node.front().onFrame(connection, frame);
             }
         }
     }

@@ -180,7 +180,8 @@ final class ServingMonitor {
         returns = (measureDisk(ranNanos) && isInTouch) || (returns && log.leader() != null);
         apply(facts(Change.NONE, disk, Contact.RECENT, false, true));
 
-        Contact contact = measureContact(isInTouch, log.core().isElecting(now) ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
+        Contact contact =
+                measureContact(isInTouch, log.core().isElecting(now) ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
         apply(facts(Change.NONE, disk, contact, missedNanos >= readOnlyNanos, true));
         if (report.state() instanceof ServingState.Draining) {
             apply(facts(Change.NONE, disk, contact, false, clients.closeSessionless()));
@@ -224,7 +225,8 @@ final class ServingMonitor {
             history = History.OVERTAKEN;
             return false;
         }
-        boolean isDisputed = !isServing() && !log.core().matching().divergedMembers(now).isEmpty();
+        boolean isDisputed =
+                !isServing() && !log.core().matching().divergedMembers(now).isEmpty();
         history = isDisputed ? History.DISPUTED : History.MATCHED;
         return wasOvertaken;
     }
@@ -286,7 +288,8 @@ final class ServingMonitor {
         }
     }
 
-    private ServingFacts facts(Change change, Disk ofDisk, Contact contact, boolean isReadOnlyDue, boolean hasSessions) {
+    private ServingFacts facts(
+            Change change, Disk ofDisk, Contact contact, boolean isReadOnlyDue, boolean hasSessions) {
         return new ServingFacts(
                 change,
                 isHeld,

@@ -82,7 +82,7 @@ final class SimClientPort implements PortHost {
             process.input(node -> {
                 sockets.remove(connection);
                 limits.onGone(socket);
-                node.onClientGone(connection);
+                node.front().onGone(connection);
             });
         }
         return socket != null;
@@ -183,7 +183,7 @@ final class SimClientPort implements PortHost {
     @Override
     public void passLate(long connection, Bytes frame) {
         count("late request");
-        process.take(node -> node.onLateClientFrame(connection, frame));
+        process.take(node -> node.front().onLateFrame(connection, frame));
     }
 
     @Override

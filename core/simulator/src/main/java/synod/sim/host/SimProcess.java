@@ -199,7 +199,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
             // The loop first reads the frames that have arrived before the end.
             input(node -> {
                 if (!port.close(connection)) {
-                    node.onClientGone(connection);
+                    node.front().onGone(connection);
                 }
             });
         }

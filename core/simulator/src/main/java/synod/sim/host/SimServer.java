@@ -461,7 +461,7 @@ public final class SimServer {
     /** Connects a client of ZooKeeper's protocol. Returns false if the process is down. */
     public boolean connect(SimConnection client) {
         long connection = client.connection();
-        toNode(node -> node.onClientConnected(connection, CLIENT_ADDRESS, List.of()));
+        toNode(node -> node.front().onConnected(connection, CLIENT_ADDRESS, List.of()));
         return attach(client);
     }
 

@@ -65,7 +65,7 @@ final class ChangingLimits {
                 OverloadStep step = pick(List.of(OverloadStep.values()));
                 long nanos = storm.random.nextLong(2 * Storm.SECOND);
                 if (storm.isOn()) {
-                    server.input(node -> node.admission().forceSteps(step, step, nanos));
+                    server.input(node -> node.front().admission().forceSteps(step, step, nanos));
                 }
             }
             case 3, 4, 5 ->
@@ -103,7 +103,7 @@ final class ChangingLimits {
 
     private boolean isIdle() {
         for (StormServer server : storm.servers()) {
-            AdmissionStats stats = server.replica().admission().stats();
+            AdmissionStats stats = server.replica().front().admission().stats();
             if (stats.step() != OverloadStep.NORMAL || stats.waitingRequests() != 0 || stats.waitingClients() != 0) {
                 return false;
             }

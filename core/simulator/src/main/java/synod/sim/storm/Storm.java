@@ -148,7 +148,8 @@ final class Storm {
     long delayed() {
         return servers.stream()
                 .filter(StormServer::isUp)
-                .mapToLong(server -> server.replica().admission().stats().delayed())
+                .mapToLong(
+                        server -> server.replica().front().admission().stats().delayed())
                 .sum();
     }
 

@@ -145,7 +145,7 @@ final class StormServer implements ServerOwner {
             return false;
         }
         links.put(link.connection, link);
-        server.toNode(node -> node.onClientConnected(link.connection, address, proved));
+        server.toNode(node -> node.front().onConnected(link.connection, address, proved));
         return true;
     }
 
@@ -306,7 +306,7 @@ final class StormServer implements ServerOwner {
                     maxOpenBytes = Math.max(maxOpenBytes, openBytes);
                 }
                 order.onRequest(frame);
-                node.onClientFrame(connection, frame);
+                node.front().onFrame(connection, frame);
             }
             planRead();
         }
@@ -337,7 +337,7 @@ final class StormServer implements ServerOwner {
             storm.count("closed by server: " + reason.text());
             leaving.add(() -> storm.after(Storm.NETWORK_NANOS, () -> client.closedByServer(connection)));
             // The gateway reports the end of each connection.
-            server.toNode(node -> node.onClientGone(connection));
+            server.toNode(node -> node.front().onGone(connection));
         }
 
         @Override

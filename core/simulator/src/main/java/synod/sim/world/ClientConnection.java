@@ -249,7 +249,7 @@ public final class ClientConnection implements SimConnection {
         if (!to.attach(this)) {
             return;
         }
-        to.toNode(node -> node.onClientConnected(number, SimServer.CLIENT_ADDRESS, user.identities()));
+        to.toNode(node -> node.front().onConnected(number, SimServer.CLIENT_ADDRESS, user.identities()));
         server = to;
         isAccepted = false;
         grant = null;

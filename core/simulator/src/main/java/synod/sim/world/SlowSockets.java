@@ -45,7 +45,7 @@ public final class SlowSockets implements ReplyBacklog {
             bytes -= frames.length();
             if (!socket.isWritable && socket.bytes < HIGH_WATER_BYTES / 2) {
                 socket.isWritable = true;
-                node.toNode(running -> running.onClientWritable(connection));
+                node.toNode(running -> running.front().clients().onWritable(connection));
             }
         }
     }

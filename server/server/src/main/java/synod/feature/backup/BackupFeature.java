@@ -32,8 +32,7 @@ public final class BackupFeature implements Feature {
 
     @Override
     public List<Need> needs() {
-        return List.of(
-                new Need.OfRoutes(Capability.SNAPSHOT_DOWNLOAD, List.of("snapshot"), BackupCommands::unsupported));
+        return List.of(new Need.OfRoutes(Capability.SERVICES, List.of("snapshot"), BackupCommands::unsupported));
     }
 
     @Override

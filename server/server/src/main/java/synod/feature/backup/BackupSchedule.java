@@ -127,7 +127,7 @@ final class BackupSchedule implements Upkeep.Schedule {
                 && (status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE);
         boolean isDue = wallMillis - Math.max(lastMillis, knownMillis) >= settings.everyMillis();
         if (status != null && leads && isScanned && !isRunning && isDue && System.nanoTime() - notBeforeNanos >= 0) {
-            if (!node.can(Capability.SNAPSHOT_DOWNLOAD)) {
+            if (!node.can(Capability.SERVICES)) {
                 fail("there are no backups with ZAB: run synod migrate switch");
                 return;
             }

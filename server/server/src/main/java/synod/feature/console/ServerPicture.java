@@ -223,7 +223,7 @@ final class ServerPicture {
         all.addAll(missingVoters(state, node.self()));
         Status status = state.status();
         // Only the leader of Multi-Paxos has a link to each observer.
-        if (status != null && status.role() == Status.Role.LEADER && node.can(Capability.PEER_PROGRESS)) {
+        if (status != null && status.role() == Status.Role.LEADER && node.can(Capability.PEER_REPORTS)) {
             state.servers().servers().stream()
                     .filter(line -> line.isObserver() && !line.id().equals(node.self()))
                     .filter(line -> !state.linked().contains(line.id()))

@@ -95,7 +95,9 @@ final class FlowCommands {
 
     private @Nullable Admission admission() {
         Node replica = node.replica();
-        return replica != null && replica.supports(Capability.FLOW_CONTROL) ? replica.admission() : null;
+        return replica != null && replica.supports(Capability.SERVICES)
+                ? replica.front().admission()
+                : null;
     }
 
     private Map<String, @Nullable Object> fields(LimitNames names) {

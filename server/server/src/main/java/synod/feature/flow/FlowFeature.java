@@ -47,7 +47,7 @@ public final class FlowFeature implements Feature {
 
         private void measure() {
             Node replica = context.node().replica();
-            Admission admission = replica == null ? null : replica.admission();
+            Admission admission = replica == null ? null : replica.front().admission();
             if (admission != null) {
                 admission.onHostLoad(LoadSignal.MEMORY, context.report().requestMemory());
                 admission.onHostLoad(LoadSignal.HEAP, heap.load());

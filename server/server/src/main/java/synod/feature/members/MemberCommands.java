@@ -133,7 +133,7 @@ final class MemberCommands {
 
     private @Nullable MemberChanges members() {
         Node replica = node.replica();
-        return replica != null && replica.supports(Capability.MEMBER_REQUESTS) ? replica.members() : null;
+        return replica != null && replica.supports(Capability.STORED_MEMBERS) ? replica.members() : null;
     }
 
     /** Returns the answer of {@code members}. */

@@ -33,9 +33,9 @@ public final class MembersFeature implements Feature {
     @Override
     public List<Need> needs() {
         return List.of(
-                new Need.OfRoutes(Capability.MEMBER_REQUESTS, List.of("members"), () -> AdminAnswer.failed(NO_LIST)),
+                new Need.OfRoutes(Capability.STORED_MEMBERS, List.of("members"), () -> AdminAnswer.failed(NO_LIST)),
                 new Need.OfRoutes(
-                        Capability.MEMBER_REQUESTS,
+                        Capability.STORED_MEMBERS,
                         List.of("member_change"),
                         () -> AdminAnswer.failed(MemberCommands.NOT_POSSIBLE)));
     }
@@ -52,7 +52,7 @@ public final class MembersFeature implements Feature {
         // The overview has an object of its own, because it does not show the outcome of an operator's request.
         MemberCommands shown = new MemberCommands(node, release);
         context.overview()
-                .offer(Overview.Fact.MEMBERS, () -> node.can(Capability.MEMBER_REQUESTS) ? shown.fields() : null);
+                .offer(Overview.Fact.MEMBERS, () -> node.can(Capability.STORED_MEMBERS) ? shown.fields() : null);
         return new OpenFeature() {
             @Override
             public List<Route> routes(AdminPort port) {

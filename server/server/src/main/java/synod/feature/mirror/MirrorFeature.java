@@ -30,9 +30,9 @@ public final class MirrorFeature implements Feature {
     public List<Need> needs() {
         return List.of(
                 new Need.OfRoutes(
-                        Capability.MIRRORS, List.of(MirrorRoutes.LINK, "/changes"), MirrorRoutes::unavailable),
+                        Capability.SERVICES, List.of(MirrorRoutes.LINK, "/changes"), MirrorRoutes::unavailable),
                 new Need.OfRoutes(
-                        Capability.MIRRORS,
+                        Capability.SERVICES,
                         List.of("mirrors", "mirror_*"),
                         () -> AdminAnswer.failed(MirrorRoutes.UNAVAILABLE)));
     }

@@ -92,7 +92,7 @@ final class KeeperCommands {
     }
 
     private @Nullable String obstacle(Status status) {
-        if (!node.can(Capability.MEMBER_REQUESTS)) {
+        if (!node.can(Capability.STORED_MEMBERS)) {
             return "this ensemble uses ZAB";
         }
         if (!status.voting()) {

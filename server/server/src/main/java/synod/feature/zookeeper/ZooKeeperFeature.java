@@ -45,12 +45,12 @@ public final class ZooKeeperFeature implements Feature {
     public List<Need> needs() {
         return List.of(
                 new Need.OfKey(
-                        Capability.LINEARIZABLE_READS,
+                        Capability.SERVICES,
                         "synod.reads",
                         mode -> mode.equalsIgnoreCase("lease") || mode.equalsIgnoreCase("quorum"),
                         entry -> "synod.reads must be local with synod.protocol=zab: its leaders have no leases"),
                 new Need.OfRoutes(
-                        Capability.HISTORY,
+                        Capability.SERVICES,
                         List.of("/api/v1/history/", "/api/v1/restore/", "/api/v1/undo/"),
                         () -> new ApiException(
                                         ApiException.UNSUPPORTED,

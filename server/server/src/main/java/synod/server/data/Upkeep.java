@@ -151,7 +151,7 @@ public final class Upkeep implements AutoCloseable {
     private void reportToOthers() {
         lastBackupMillis = node.report(isShort(), state == DiskState.FULL, backups == null ? 0 : backups.lastMillis());
         // Servers with ZAB exchange no reports, so each one decides for its own clients.
-        boolean refuses = isShort() && !node.can(Capability.DISK_REPORTS);
+        boolean refuses = isShort() && !node.can(Capability.PEER_REPORTS);
         if (refuses != isRefusing) {
             isRefusing = refuses;
             node.limitWrites(LimitReason.DISK, refuses ? WriteLimit.GROWTH : WriteLimit.NONE);

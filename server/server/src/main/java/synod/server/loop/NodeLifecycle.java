@@ -245,7 +245,7 @@ public final class NodeLifecycle {
         long began = System.nanoTime();
         NodeProtocol protocol = state.protocol();
         NodeSettings settings = protocol.settings();
-        boolean hasHistory = view.can(Capability.HISTORY);
+        boolean hasHistory = view.can(Capability.SERVICES);
         HistoryFiles recorder = hasHistory ? history : null;
         if (recorder != null) {
             recorder.prepare(settings.replica().membership().addresses());
@@ -401,7 +401,7 @@ public final class NodeLifecycle {
 
     private OperatorLog.Wait awaited() {
         Node replica = view.replica();
-        if (replica == null || !replica.supports(Capability.MEMBER_REQUESTS)) {
+        if (replica == null || !replica.supports(Capability.STORED_MEMBERS)) {
             return OperatorLog.Wait.ALL_VOTERS;
         }
         if (replica.members().isUnlisted()) {
@@ -435,7 +435,11 @@ public final class NodeLifecycle {
 
     /** Disconnects clients until at most this many are left. Any thread may call it. */
     public void keepClients(int connections) {
-        state.loop().onLoop("keep clients", connections, node -> node.keepClients(connections));
+        state.loop()
+                .onLoop(
+                        "keep clients",
+                        connections,
+                        node -> node.front().clients().keepAtMost(connections));
     }
 
     private boolean isHandedOver() {

@@ -131,7 +131,7 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
             durable = lastPosition;
             turns.prepare(newJournal);
             N node = start.start(now(), wallMillis(), coins.nextLong());
-            node.measureWith(process.events.stats().clients());
+            node.front().measureWith(process.events.stats().clients());
 
             turns.install(node);
             onInstalled();
@@ -231,7 +231,7 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
         if (current() == null) {
             orders.close(connection, CloseReason.NOT_SERVING);
         }
-        take("client connected", connection, node -> node.onClientConnected(connection, address, proved));
+        take("client connected", connection, node -> node.front().onConnected(connection, address, proved));
     }
 
     @Override
@@ -245,31 +245,31 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
 
     @Override
     public void onLateClientFrame(long connection, Bytes frame) {
-        take("late client frame", connection, node -> node.onLateClientFrame(connection, frame));
+        take("late client frame", connection, node -> node.front().onLateFrame(connection, frame));
     }
 
     @Override
     public void onSaslStep(long connection, SaslStep step) {
-        take("login step", connection, node -> node.onSaslStep(connection, step));
+        take("login step", connection, node -> node.front().clients().onSaslStep(connection, step));
     }
 
     @Override
     public void onClientWritable(long connection) {
         if (!loop.isShuttingDown()) {
-            onLoop("client writable", connection, node -> node.onClientWritable(connection));
+            onLoop("client writable", connection, node -> node.front().clients().onWritable(connection));
         }
     }
 
     @Override
     public void onClientDraining(long connection) {
         if (!loop.isShuttingDown()) {
-            onLoop("client draining", connection, node -> node.onClientDraining(connection));
+            onLoop("client draining", connection, node -> node.front().clients().onDraining(connection));
         }
     }
 
     @Override
     public void onClientGone(long connection) {
-        take("client gone", connection, node -> node.onClientGone(connection));
+        take("client gone", connection, node -> node.front().onGone(connection));
     }
 
     /** Reports durable records, on the journal thread. Several reports while the loop is busy become one input. */

@@ -216,7 +216,7 @@ public final class NodeView {
     /** Passes the present limit of writes to the node. A new node needs it too. */
     void applyLimits() {
         WriteLimit limit = limits.strongest();
-        loop().take("limit writes", 0, node -> node.limitWrites(limit));
+        loop().take("limit writes", 0, node -> node.front().limitWrites(limit));
     }
 
     /**
@@ -237,7 +237,7 @@ public final class NodeView {
             if (node instanceof PaxosReplica paxos) {
                 paxos.onSpace(isFull);
             }
-            if (node.supports(Capability.DISK_REPORTS)) {
+            if (node.supports(Capability.PEER_REPORTS)) {
                 ServerReports reports = node.reports();
                 reports.onOwn(loop().now(), isShort, fsyncMicros, backupMillis, loop().wallMillis());
                 last[0] = reports.lastBackupMillis();
@@ -264,7 +264,7 @@ public final class NodeView {
      */
     public void changeMembers(ObjLongConsumer<MemberChanges> change) {
         loop().take("change members", 0, node -> {
-            if (node.supports(Capability.MEMBER_REQUESTS)) {
+            if (node.supports(Capability.STORED_MEMBERS)) {
                 change.accept(node.members(), loop().now());
             }
         });
@@ -371,7 +371,7 @@ public final class NodeView {
      */
     public int syncedPeers(boolean areVoters) {
         Membership members = membership();
-        Stream<NodeId> synced = can(Capability.PEER_PROGRESS)
+        Stream<NodeId> synced = can(Capability.PEER_REPORTS)
                 ? health().peers().stream()
                         .filter(peer -> areVoters ? peer.countsForQuorum() : peer.isInSync())
                         .map(Health.Peer::id)
@@ -454,7 +454,7 @@ public final class NodeView {
 
     /** Adds the figures about the links of Multi-Paxos, if this server has that protocol. */
     public void putPeerFigures(Map<String, Number> figures) {
-        if (can(Capability.PEER_PROGRESS)) {
+        if (can(Capability.PEER_REPORTS)) {
             stats().catchUps().putInto(figures);
             long refusals = state().protocol().links() instanceof PeerLinks links
                     ? links.buffers().refusals()

@@ -200,7 +200,7 @@ public final class HealthPages {
         boolean leads = status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE;
         // A leader gives up only after a timeout, but closed connections show the loss at once.
         // With ZAB, these are the connections for elections, which a leader does not need.
-        boolean isCutOff = latest.capabilities().contains(Capability.PEER_PROGRESS)
+        boolean isCutOff = latest.capabilities().contains(Capability.PEER_REPORTS)
                 && latest.servers().groups().isEmpty()
                 && 2 * latest.silentVoters().size() >= status.voters();
         if (leads ? status.serving() && !isCutOff : status.leader() != null && !status.readOnly()) {

@@ -38,7 +38,7 @@ public final class Outage {
         List<NodeId> voters = state.servers().voters();
         if (problem == null
                 || !problem.reason().equals(NO_QUORUM)
-                || !state.capabilities().contains(Capability.PEER_PROGRESS)
+                || !state.capabilities().contains(Capability.PEER_REPORTS)
                 || state.silentVoters().isEmpty()
                 || 2 * state.silentVoters().size() >= voters.size()) {
             return problem;

@@ -66,7 +66,7 @@ public final class PeerLog implements Consumer<PublishedState> {
         }
         // Only the leader of Multi-Paxos has a link to each observer.
         boolean seesObservers =
-                status.role() == Status.Role.LEADER && state.capabilities().contains(Capability.PEER_PROGRESS);
+                status.role() == Status.Role.LEADER && state.capabilities().contains(Capability.PEER_REPORTS);
         Map<NodeId, Condition> all = new HashMap<>();
         state.servers().servers().stream()
                 .filter(line -> !line.id().equals(self) && (seesObservers || !line.isObserver()))

@@ -70,7 +70,7 @@ public record PublishedState(
         if (status == null || !servers.groups().isEmpty()) {
             return null;
         }
-        if (capabilities.contains(Capability.PEER_PROGRESS)) {
+        if (capabilities.contains(Capability.PEER_REPORTS)) {
             return health.failuresTolerated();
         }
         int voting = status.voters() - silentVoters.size() - (recoversItself() ? 1 : 0);

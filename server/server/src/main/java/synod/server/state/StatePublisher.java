@@ -67,7 +67,9 @@ public final class StatePublisher implements AutoCloseable {
     private void publish() {
         Node replica = node.replica();
 
-        Admission admission = replica != null && replica.supports(Capability.FLOW_CONTROL) ? replica.admission() : null;
+        Admission admission = replica != null && replica.supports(Capability.SERVICES)
+                ? replica.front().admission()
+                : null;
         node.stats()
                 .clients()
                 .namespaces()
@@ -79,7 +81,7 @@ public final class StatePublisher implements AutoCloseable {
                 report.quickMetrics(),
                 node.servers(),
                 MemberFigures.of(
-                        replica != null && replica.supports(Capability.MEMBER_REQUESTS) ? replica.members() : null,
+                        replica != null && replica.supports(Capability.STORED_MEMBERS) ? replica.members() : null,
                         node.self(),
                         node.identityStatus()),
                 List.copyOf(node.linkedPeers()),

@@ -94,7 +94,7 @@ class ServerPictureTest {
         PublishedState state = new PublishedState(
                 0,
                 status,
-                Set.of(Capability.PEER_PROGRESS),
+                Set.of(Capability.PEER_REPORTS),
                 Map.of(),
                 ServerList.parse(IntStream.rangeClosed(1, voters)
                         .mapToObj(id -> "server." + id + "=db" + id + ":1:2\n")

@@ -194,13 +194,13 @@ final class ShippingServer extends LabServer
         long connection = run.nextConnection();
         requests.put(connection, onSuccess);
         attach(connection);
-        replica().onClientConnected(connection, SimServer.CLIENT_ADDRESS, List.of());
+        replica().front().onConnected(connection, SimServer.CLIENT_ADDRESS, List.of());
         ByteWriter out = new ByteWriter(64);
         RequestEncoder.connect(out, new ConnectRequest(0, 0, 40_000, 0, Bytes.EMPTY, false, true));
-        replica().onClientFrame(connection, body(out));
+        replica().front().onFrame(connection, body(out));
         out.reset();
         RequestEncoder.encode(out, XID, request);
-        replica().onClientFrame(connection, body(out));
+        replica().front().onFrame(connection, body(out));
     }
 
     private static Bytes body(ByteWriter frame) {

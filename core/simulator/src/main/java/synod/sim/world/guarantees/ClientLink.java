@@ -141,7 +141,7 @@ final class ClientLink implements ClientRoute {
             arrival.run();
             if (!backlog.isEmpty()) {
                 world.count("backlog drains");
-                server.toNode(node -> node.onClientDraining(connection));
+                server.toNode(node -> node.front().clients().onDraining(connection));
             }
         }
     }

@@ -262,7 +262,7 @@ final class ClientLibrariesTest {
         client.connection.onClosed("dies");
 
         for (long end = world.now() + TIMEOUT + TICK; world.now() < end; run(100 * MILLISECOND)) {
-            former.toNode(node -> node.onClientDraining(abandoned));
+            former.toNode(node -> node.front().clients().onDraining(abandoned));
         }
         assertThat(client.hasSession()).isFalse();
     }
