@@ -9,7 +9,7 @@ import synod.replica.log.ServingMode;
  */
 public record ServingReport(ServingState state, boolean isHandingOver) {
     /** The report of a node that has just started. */
-    public static final ServingReport FIRST = new ServingReport(ServingState.JOINING, false);
+    public static final ServingReport FIRST = new ServingReport(new ServingState.Joining(), false);
 
     /** Returns the report after a transition, see {@link ServingState#become}. */
     public ServingReport become(ServingState next) {

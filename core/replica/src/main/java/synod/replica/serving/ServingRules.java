@@ -26,7 +26,7 @@ public final class ServingRules {
     /** Returns the state after one transition. The caller repeats this until the state stays, because each transition has its effects. */
     public static ServingState next(ServingState state, ServingFacts facts) {
         if (facts.change() == Change.REMOVED) {
-            return ServingState.LEAVING;
+            return new Leaving();
         }
         Obstacle bar = barOf(facts);
         if (bar != null) {
@@ -36,14 +36,14 @@ public final class ServingRules {
             return state instanceof Leaving ? state : new Closed(Obstacle.REMOVED);
         }
         if (facts.progress() == Progress.CAUGHT_UP && lapseOf(facts) == null) {
-            return ServingState.OPEN;
+            return new Open();
         }
         return switch (state) {
             case Open _ -> afterOpen(facts);
             case Draining _ -> keepsConnections(facts) ? new Draining(obstacleOf(facts)) : withoutClients(facts);
             case ReadOnly _ -> mayShowState(facts) ? state : withoutClients(facts);
-            case Leaving _ -> beginsReadOnly(facts) ? ServingState.READ_ONLY : state;
-            case Joining _, Closed _ -> beginsReadOnly(facts) ? ServingState.READ_ONLY : withoutClients(facts);
+            case Leaving _ -> beginsReadOnly(facts) ? new ReadOnly() : state;
+            case Joining _, Closed _ -> beginsReadOnly(facts) ? new ReadOnly() : withoutClients(facts);
         };
     }
 
@@ -77,7 +77,7 @@ public final class ServingRules {
             return withoutClients(facts);
         }
         Obstacle lapse = lapseOf(facts);
-        return lapse == null ? ServingState.OPEN : new Draining(lapse);
+        return lapse == null ? new Open() : new Draining(lapse);
     }
 
     private static boolean keepsConnections(ServingFacts facts) {
@@ -99,7 +99,7 @@ public final class ServingRules {
 
     private static ServingState withoutClients(ServingFacts facts) {
         Obstacle obstacle = obstacleOf(facts);
-        return obstacle == Obstacle.CATCHING_UP ? ServingState.JOINING : new Closed(obstacle);
+        return obstacle == Obstacle.CATCHING_UP ? new Joining() : new Closed(obstacle);
     }
 
     /** Returns the most specific reason why a member without a bar is not open. */

@@ -6,11 +6,6 @@ import synod.replica.log.ServingMode;
 
 /** The clients that a server serves. {@link ServingRules} chooses the state, and {@link #mayBecome} lists the legal transitions. */
 public sealed interface ServingState {
-    ServingState JOINING = new Joining();
-    ServingState OPEN = new Open();
-    ServingState READ_ONLY = new ReadOnly();
-    ServingState LEAVING = new Leaving();
-
     /** The first state. The server has no clients, and only waits until it has caught up with a leader. */
     record Joining() implements ServingState {}
 

@@ -163,13 +163,13 @@ final class ZabService {
             }
         } else if (now >= deadline()) {
             ports.note(new ReplicaNote.ReadOnly(now - leaderlessSince));
-            enter(ServingState.READ_ONLY);
+            enter(new ServingState.ReadOnly());
         }
     }
 
     private void beginServing(Zab core) {
         FuzzySnapshot.requireAcls(commands.state().tree());
-        serving = serving.become(ServingState.OPEN);
+        serving = serving.become(new ServingState.Open());
         leaderlessSince = NEVER;
         front.clients().acceptEpochStart(Zxid.of(core.epoch(), 0));
         commands.showVersion(core.members().membership(), core.members().version());

@@ -74,7 +74,7 @@ class ServerPictureTest {
                 Status.Role.FOLLOWER,
                 leader,
                 1,
-                leader == null ? ServingReport.FIRST : ServingReport.FIRST.become(ServingState.OPEN),
+                leader == null ? ServingReport.FIRST : ServingReport.FIRST.become(new ServingState.Open()),
                 votes,
                 voters,
                 1,
