@@ -1,6 +1,5 @@
 package synod.replica.paxos;
 
-import java.util.List;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
@@ -20,9 +19,6 @@ import synod.replica.wire.peer.PeerMessage;
 
 /** Passes the messages of peers, and the changes of the links to them, to the parts of a replica that they concern. */
 final class PeerRouter {
-    private static final List<PeerMessage.Kind> ABOUT_STATE =
-            List.of(PeerMessage.Kind.SNAPSHOT_CHUNK, PeerMessage.Kind.STATE_DIGEST, PeerMessage.Kind.DIGEST_REPLY);
-
     private final Ports ports;
     private final PaxosLog log;
     private final BatchRouter batches;
@@ -80,58 +76,56 @@ final class PeerRouter {
             }
             return;
         }
-        switch (message.kind()) {
-            case PAXOS -> {
-                log.onMessage(now, from, (PeerMessage.Paxos) message);
+        switch (message) {
+            case PeerMessage.Paxos paxos -> {
+                log.onMessage(now, from, paxos);
                 contact.releaseReads();
             }
-            case SUBMIT -> batches.onSubmit(from, ((PeerMessage.Submit) message).requestBatch());
-            case SEND_AGAIN -> {
-                if (from.equals(log.leader())) {
-                    contact.onLeaderReachable(now);
-                }
-            }
-            case FINISH_UPGRADE -> levels.request();
-            case TOUCHES -> onTouches(now, from, ((PeerMessage.Touches) message).sessions());
-            case SILENT_SESSIONS -> handover.onOffered((PeerMessage.SilentSessions) message);
-            case BARRIER -> onBarrier(from, ((PeerMessage.Barrier) message).token(), Confirmation.LEASE);
-            case QUORUM_BARRIER -> onQuorumBarrier(from, (PeerMessage.QuorumBarrier) message);
-            case LEADER_MISSED -> contact.onLeaderMissed(now, from);
-            case BARRIER_REPLY -> {
-                PeerMessage.BarrierReply reply = (PeerMessage.BarrierReply) message;
-                barriers.onAnswered(reply.token(), reply.slot());
-            }
-            case SERVER_REPORT -> reports.onReceived(now, from, (PeerMessage.ServerReport) message);
-            case SWITCH_REPORT -> switcher.onReport(from, (PeerMessage.SwitchReport) message);
-            case CHANGE_MEMBERS -> members.onQuestion(now, from, (PeerMessage.ChangeMembers) message);
-            case MEMBERS_ANSWER -> members.onAnswer(now, (PeerMessage.MembersAnswer) message);
-            case LISTED_SERVERS -> members.onListed(from, (PeerMessage.ListedServers) message);
-            case PROGRESS -> {
-                PeerMessage.Progress progress = (PeerMessage.Progress) message;
+            case PeerMessage.Submit submit -> batches.onSubmit(from, submit.requestBatch());
+            case PeerMessage.Barrier barrier -> onBarrier(from, barrier.token(), Confirmation.LEASE);
+            case PeerMessage.QuorumBarrier barrier -> onQuorumBarrier(from, barrier);
+            case PeerMessage.BarrierReply reply -> barriers.onAnswered(reply.token(), reply.slot());
+            case PeerMessage.Touches touches -> onTouches(now, from, touches.sessions());
+            case PeerMessage.Progress progress -> {
                 log.onProgress(now, from, progress);
                 contact.releaseReads();
                 members.onProgress(now, from, progress);
             }
-            case TRANSFER -> log.transfer(now, ((PeerMessage.Transfer) message).to());
+            case PeerMessage.SendAgain _ -> {
+                if (from.equals(log.leader())) {
+                    contact.onLeaderReachable(now);
+                }
+            }
+            case PeerMessage.FinishUpgrade _ -> levels.request();
+            case PeerMessage.SilentSessions silent -> handover.onOffered(silent);
+            case PeerMessage.LeaderMissed _ -> contact.onLeaderMissed(now, from);
+            case PeerMessage.ServerReport report -> reports.onReceived(now, from, report);
+            case PeerMessage.SwitchReport report -> switcher.onReport(from, report);
+            case PeerMessage.ChangeMembers change -> members.onQuestion(now, from, change);
+            case PeerMessage.MembersAnswer answer -> members.onAnswer(now, answer);
+            case PeerMessage.ListedServers listed -> members.onListed(from, listed);
+            case PeerMessage.Transfer transfer -> log.transfer(now, transfer.to());
             // ServerIdentity and the links take these before the node.
-            case COPY_REPORT, FOREIGN_VOTER, PORTS -> {}
-            case OVERTAKEN -> split.onReport(now, from, (PeerMessage.Overtaken) message);
-            case LIMITS -> front.admission().onLimits(from, (PeerMessage.Limits) message);
-            case STATE_DIGEST -> divergence.onReported(from, (PeerMessage.StateDigest) message);
-            case DIGEST_REQUEST -> divergence.onRequest(from);
-            case DIGEST_REPLY -> divergence.onReply(from, (PeerMessage.DigestReply) message);
-            case SNAPSHOT_REQUEST -> onSnapshotRequest(now, from, (PeerMessage.SnapshotRequest) message);
-            case SNAPSHOT_CHUNK -> fetch.onChunk(from, (PeerMessage.SnapshotChunk) message, now);
+            case PeerMessage.CopyReport _, PeerMessage.ForeignVoter _, PeerMessage.Ports _ -> {}
+            case PeerMessage.Overtaken report -> split.onReport(now, from, report);
+            case PeerMessage.Limits limits -> front.admission().onLimits(from, limits);
+            case PeerMessage.StateDigest digest -> divergence.onReported(from, digest);
+            case PeerMessage.DigestRequest _ -> divergence.onRequest(from);
+            case PeerMessage.DigestReply reply -> divergence.onReply(from, reply);
+            case PeerMessage.SnapshotRequest request -> onSnapshotRequest(now, from, request);
+            case PeerMessage.SnapshotChunk chunk -> fetch.onChunk(from, chunk, now);
         }
     }
 
     /** The core judges its own messages. Those that can replace the state need a proven match, and all others no known divergence. */
     private boolean isOfThisHistory(long now, NodeId from, PeerMessage message) {
         LogMatching matching = log.core().matching();
-        if (ABOUT_STATE.contains(message.kind())) {
+        if (message instanceof PeerMessage.SnapshotChunk
+                || message instanceof PeerMessage.StateDigest
+                || message instanceof PeerMessage.DigestReply) {
             return matching.isMatched(from);
         }
-        return message.kind() == PeerMessage.Kind.PAXOS || !matching.isDiverged(now, from);
+        return message instanceof PeerMessage.Paxos || !matching.isDiverged(now, from);
     }
 
     private void onSnapshotRequest(long now, NodeId from, PeerMessage.SnapshotRequest request) {

@@ -71,59 +71,55 @@ public final class PeerCodec {
 
     /** Appends a message. */
     public static void encode(PeerMessage message, ByteWriter out) {
-        switch (message.kind()) {
-            case PAXOS -> write((PeerMessage.Paxos) message, out);
-            case SUBMIT -> {
+        switch (message) {
+            case PeerMessage.Paxos paxos -> write(paxos, out);
+            case PeerMessage.Submit submit -> {
                 out.writeByte(SUBMIT);
-                out.writeSized(((PeerMessage.Submit) message).requestBatch());
+                out.writeSized(submit.requestBatch());
             }
-            case TOUCHES -> write((PeerMessage.Touches) message, out);
-            case QUORUM_BARRIER -> write((PeerMessage.QuorumBarrier) message, out);
-            case BARRIER -> {
+            case PeerMessage.Barrier barrier -> {
                 out.writeByte(BARRIER);
-                out.writeLong(((PeerMessage.Barrier) message).token());
+                out.writeLong(barrier.token());
             }
-            case BARRIER_REPLY -> {
-                PeerMessage.BarrierReply reply = (PeerMessage.BarrierReply) message;
+            case PeerMessage.QuorumBarrier barrier -> write(barrier, out);
+            case PeerMessage.BarrierReply reply -> {
                 out.writeByte(BARRIER_REPLY);
                 out.writeLong(reply.token());
                 out.writeLong(reply.slot());
             }
-            case SNAPSHOT_REQUEST -> write((PeerMessage.SnapshotRequest) message, out);
-            case SNAPSHOT_CHUNK -> write((PeerMessage.SnapshotChunk) message, out);
-            case STATE_DIGEST -> {
-                PeerMessage.StateDigest digest = (PeerMessage.StateDigest) message;
+            case PeerMessage.Touches touches -> write(touches, out);
+            case PeerMessage.Progress progress -> write(progress, out);
+            case PeerMessage.SnapshotRequest request -> write(request, out);
+            case PeerMessage.SnapshotChunk chunk -> write(chunk, out);
+            case PeerMessage.StateDigest digest -> {
                 out.writeByte(STATE_DIGEST);
                 out.writeLong(digest.slot());
                 out.writeLong(digest.digest());
             }
-            case LIMITS -> write((PeerMessage.Limits) message, out);
-            case COPY_REPORT -> write((PeerMessage.CopyReport) message, out);
-            case OVERTAKEN -> write((PeerMessage.Overtaken) message, out);
-            case FOREIGN_VOTER -> write((PeerMessage.ForeignVoter) message, out);
-            case PORTS -> write((PeerMessage.Ports) message, out);
-            case LEADER_MISSED -> out.writeByte(LEADER_MISSED);
-            case SEND_AGAIN -> out.writeByte(SEND_AGAIN);
-            case FINISH_UPGRADE -> out.writeByte(FINISH_UPGRADE);
-            case SILENT_SESSIONS -> write((PeerMessage.SilentSessions) message, out);
-            case DIGEST_REQUEST -> out.writeByte(DIGEST_REQUEST);
-            case DIGEST_REPLY -> write((PeerMessage.DigestReply) message, out);
-            case CHANGE_MEMBERS -> write((PeerMessage.ChangeMembers) message, out);
-            case MEMBERS_ANSWER -> {
-                PeerMessage.MembersAnswer answer = (PeerMessage.MembersAnswer) message;
+            case PeerMessage.Limits limits -> write(limits, out);
+            case PeerMessage.CopyReport report -> write(report, out);
+            case PeerMessage.Overtaken report -> write(report, out);
+            case PeerMessage.ForeignVoter report -> write(report, out);
+            case PeerMessage.Ports ports -> write(ports, out);
+            case PeerMessage.LeaderMissed _ -> out.writeByte(LEADER_MISSED);
+            case PeerMessage.SendAgain _ -> out.writeByte(SEND_AGAIN);
+            case PeerMessage.FinishUpgrade _ -> out.writeByte(FINISH_UPGRADE);
+            case PeerMessage.SilentSessions silent -> write(silent, out);
+            case PeerMessage.DigestRequest _ -> out.writeByte(DIGEST_REQUEST);
+            case PeerMessage.DigestReply reply -> write(reply, out);
+            case PeerMessage.ChangeMembers change -> write(change, out);
+            case PeerMessage.MembersAnswer answer -> {
                 out.writeByte(MEMBERS_ANSWER);
                 out.writeLong(answer.token());
                 out.writeByte(answer.verdict().code());
             }
-            case LISTED_SERVERS -> {
-                PeerMessage.ListedServers listed = (PeerMessage.ListedServers) message;
+            case PeerMessage.ListedServers listed -> {
                 out.writeByte(LISTED_SERVERS);
                 out.writeSized(listed.text());
             }
-            case SERVER_REPORT -> write((PeerMessage.ServerReport) message, out);
-            case SWITCH_REPORT -> write((PeerMessage.SwitchReport) message, out);
-            case PROGRESS -> write((PeerMessage.Progress) message, out);
-            case TRANSFER -> write((PeerMessage.Transfer) message, out);
+            case PeerMessage.ServerReport report -> write(report, out);
+            case PeerMessage.SwitchReport report -> write(report, out);
+            case PeerMessage.Transfer transfer -> write(transfer, out);
         }
     }
 

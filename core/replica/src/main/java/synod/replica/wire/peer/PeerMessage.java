@@ -13,42 +13,6 @@ import synod.paxos.Ballot;
 
 /** A message from one server to another. */
 public sealed interface PeerMessage {
-    /** Returns the kind of this message. */
-    Kind kind();
-
-    /**
-     * Kinds of messages. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs work.
-     */
-    enum Kind {
-        PAXOS,
-        SUBMIT,
-        SEND_AGAIN,
-        FINISH_UPGRADE,
-        TOUCHES,
-        BARRIER,
-        BARRIER_REPLY,
-        SNAPSHOT_REQUEST,
-        SNAPSHOT_CHUNK,
-        STATE_DIGEST,
-        DIGEST_REQUEST,
-        DIGEST_REPLY,
-        LIMITS,
-        CHANGE_MEMBERS,
-        MEMBERS_ANSWER,
-        LISTED_SERVERS,
-        TRANSFER,
-        SERVER_REPORT,
-        PROGRESS,
-        SWITCH_REPORT,
-        SILENT_SESSIONS,
-        QUORUM_BARRIER,
-        LEADER_MISSED,
-        COPY_REPORT,
-        OVERTAKEN,
-        FOREIGN_VOTER,
-        PORTS
-    }
-
     /**
      * A message of Multi-Paxos.
      *
@@ -60,11 +24,6 @@ public sealed interface PeerMessage {
         public Paxos(Message message) {
             this(message, null);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.PAXOS;
-        }
     }
 
     /**
@@ -72,34 +31,19 @@ public sealed interface PeerMessage {
      *
      * @param requestBatch the writes, in a format that the replica defines
      */
-    record Submit(Bytes requestBatch) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.SUBMIT;
-        }
-    }
+    record Submit(Bytes requestBatch) implements PeerMessage {}
 
     /**
      * Asks a server to send all batches and barriers again that have no answer yet. A leader sends it when it starts to accept
      * requests, and when a batch of the receiver is missing.
      */
-    record SendAgain() implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.SEND_AGAIN;
-        }
-    }
+    record SendAgain() implements PeerMessage {}
 
     /**
      * Asks the leader to raise the feature level as soon as all servers support a higher one. An operator has finished an
      * upgrade.
      */
-    record FinishUpgrade() implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.FINISH_UPGRADE;
-        }
-    }
+    record FinishUpgrade() implements PeerMessage {}
 
     /**
      * Reports the sessions whose clients were active at the sender since its last report.
@@ -108,11 +52,6 @@ public sealed interface PeerMessage {
      */
     @SuppressWarnings("ArrayRecordComponent") // An array is faster here. The methods below compare its content.
     record Touches(long[] sessions) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.TOUCHES;
-        }
-
         @Override
         public boolean equals(Object other) {
             return other instanceof Touches touches && Arrays.equals(sessions, touches.sessions);
@@ -134,12 +73,7 @@ public sealed interface PeerMessage {
      *
      * @param token identifies the barrier in the reply
      */
-    record Barrier(long token) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.BARRIER;
-        }
-    }
+    record Barrier(long token) implements PeerMessage {}
 
     /**
      * A {@link Barrier} that a quorum must confirm. Its answer also confirms the report of the sessions, of which there may be none. Only
@@ -147,20 +81,10 @@ public sealed interface PeerMessage {
      *
      * @param mayWait true if the next regular round of heartbeats is early enough; only for a peer that supports the sixth level
      */
-    record QuorumBarrier(long token, Touches touches, boolean mayWait) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.QUORUM_BARRIER;
-        }
-    }
+    record QuorumBarrier(long token, Touches touches, boolean mayWait) implements PeerMessage {}
 
     /** Says that the sender, a voter, has not heard a leader for a while. Only for a peer that supports the fourth feature level. */
-    record LeaderMissed() implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.LEADER_MISSED;
-        }
-    }
+    record LeaderMissed() implements PeerMessage {}
 
     /**
      * Answer to a barrier.
@@ -168,12 +92,7 @@ public sealed interface PeerMessage {
      * @param token the token of the barrier
      * @param slot the slot to wait for; negative if the sender is not the leader
      */
-    record BarrierReply(long token, long slot) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.BARRIER_REPLY;
-        }
-    }
+    record BarrierReply(long token, long slot) implements PeerMessage {}
 
     /**
      * Asks for a part of the newest snapshot at or above a slot.
@@ -182,12 +101,7 @@ public sealed interface PeerMessage {
      * @param offset the offset of the part in the file
      * @param max the maximum length of the part in bytes
      */
-    record SnapshotRequest(long slot, long offset, int max) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.SNAPSHOT_REQUEST;
-        }
-    }
+    record SnapshotRequest(long slot, long offset, int max) implements PeerMessage {}
 
     /**
      * A part of a snapshot.
@@ -197,12 +111,7 @@ public sealed interface PeerMessage {
      * @param total the length of the file in bytes
      * @param bytes the part; empty if the sender does not have this snapshot any more
      */
-    record SnapshotChunk(long slot, long offset, long total, Bytes bytes) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.SNAPSHOT_CHUNK;
-        }
-    }
+    record SnapshotChunk(long slot, long offset, long total, Bytes bytes) implements PeerMessage {}
 
     /**
      * The running digest of the sender's state, for comparison.
@@ -210,12 +119,7 @@ public sealed interface PeerMessage {
      * @param slot the last slot that is included
      * @param digest the digest
      */
-    record StateDigest(long slot, long digest) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.STATE_DIGEST;
-        }
-    }
+    record StateDigest(long slot, long digest) implements PeerMessage {}
 
     /**
      * Asks the leader to propose other members.
@@ -224,12 +128,7 @@ public sealed interface PeerMessage {
      * @param replacedSlot slot of the members that the sender knows; the leader refuses if it knows newer ones
      * @param members the wanted members
      */
-    record ChangeMembers(long token, ChangeMode mode, long replacedSlot, Membership members) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.CHANGE_MEMBERS;
-        }
-    }
+    record ChangeMembers(long token, ChangeMode mode, long replacedSlot, Membership members) implements PeerMessage {}
 
     /** Answer to {@link ChangeMembers}. */
     record MembersAnswer(long token, Verdict verdict) implements PeerMessage {
@@ -259,11 +158,6 @@ public sealed interface PeerMessage {
                 return code;
             }
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.MEMBERS_ANSWER;
-        }
     }
 
     /**
@@ -271,12 +165,7 @@ public sealed interface PeerMessage {
      *
      * @param text the lines of the servers
      */
-    record ListedServers(Bytes text) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.LISTED_SERVERS;
-        }
-    }
+    record ListedServers(Bytes text) implements PeerMessage {}
 
     /**
      * Reports the progress of the sender, several times a second.
@@ -299,24 +188,14 @@ public sealed interface PeerMessage {
             boolean isCatchingUp,
             Bytes release,
             Health.@Nullable Report health)
-            implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.PROGRESS;
-        }
-    }
+            implements PeerMessage {}
 
     /**
      * Asks the leader to hand leadership over.
      *
      * @param to the next leader; null for the voter that has the most of the log
      */
-    record Transfer(@Nullable NodeId to) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.TRANSFER;
-        }
-    }
+    record Transfer(@Nullable NodeId to) implements PeerMessage {}
 
     /**
      * Report of a server about its disks, every second.
@@ -326,12 +205,7 @@ public sealed interface PeerMessage {
      * @param fsyncMicros the present duration of an fsync
      * @param backupMillis the time of the last backup of the ensemble, in milliseconds since 1970; 0 for none
      */
-    record ServerReport(boolean isShort, boolean isSick, long fsyncMicros, long backupMillis) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.SERVER_REPORT;
-        }
-    }
+    record ServerReport(boolean isShort, boolean isSick, long fsyncMicros, long backupMillis) implements PeerMessage {}
 
     /**
      * The requests of a server for limits, or the answer of the leader.
@@ -345,11 +219,6 @@ public sealed interface PeerMessage {
 
         /** The value for one limit, by its name. */
         public record Entry(Bytes name, long value) {}
-
-        @Override
-        public Kind kind() {
-            return Kind.LIMITS;
-        }
     }
 
     /**
@@ -361,12 +230,7 @@ public sealed interface PeerMessage {
      * @param hasStoredSwitch true if it has applied the switch, and would apply it again after a restart
      */
     record SwitchReport(long diskId, boolean isInSync, boolean knowsMembers, boolean hasStoredSwitch)
-            implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.SWITCH_REPORT;
-        }
-    }
+            implements PeerMessage {}
 
     /**
      * The sessions that a leader had not heard for a long time when it handed over. Only from the third feature level on.
@@ -380,28 +244,13 @@ public sealed interface PeerMessage {
 
         /** One session, with the attachment that was silent. */
         public record Silence(long session, long attachment, long silentMillis) {}
-
-        @Override
-        public Kind kind() {
-            return Kind.SILENT_SESSIONS;
-        }
     }
 
     /** Asks for the digest of the receiver's present state. Only for a peer that supports the third feature level. */
-    record DigestRequest() implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.DIGEST_REQUEST;
-        }
-    }
+    record DigestRequest() implements PeerMessage {}
 
     /** Answers a {@link DigestRequest} with the digest after the last applied slot. */
-    record DigestReply(long slot, long digest) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.DIGEST_REPLY;
-        }
-    }
+    record DigestReply(long slot, long digest) implements PeerMessage {}
 
     /**
      * Describes the sender's copy of the data. A server without a quorum repeats it, and one with a quorum answers with its own. Only for a
@@ -411,12 +260,7 @@ public sealed interface PeerMessage {
      * @param highestSlot above {@code lastSlot} if the sender has values after a gap
      */
     record CopyReport(long lastSlot, long highestSlot, boolean hasCluster, boolean isVoting, boolean hasQuorum)
-            implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.COPY_REPORT;
-        }
-    }
+            implements PeerMessage {}
 
     /**
      * Says that the sender has stopped for another quorum, which has a membership change that the sender lacks. It is repeated while the
@@ -428,12 +272,7 @@ public sealed interface PeerMessage {
      * @param hasCommonList true if the sender and that voter have the same voters in their files
      */
     record Overtaken(NodeId voter, long membersVersion, boolean lacksChange, boolean hasCommonList)
-            implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.OVERTAKEN;
-        }
-    }
+            implements PeerMessage {}
 
     /**
      * Says that the sender has stopped, because a voter of its file belongs to another ensemble. It is repeated while that lasts. Only for a
@@ -441,12 +280,7 @@ public sealed interface PeerMessage {
      *
      * @param hasSameList true if that ensemble serves under the member list of the sender
      */
-    record ForeignVoter(NodeId voter, boolean hasSameList) implements PeerMessage {
-        @Override
-        public Kind kind() {
-            return Kind.FOREIGN_VOTER;
-        }
-    }
+    record ForeignVoter(NodeId voter, boolean hasSameList) implements PeerMessage {}
 
     /**
      * The ports that the sender has opened besides those of its server line. It is the first message of a connection. Only for a peer that
@@ -460,10 +294,5 @@ public sealed interface PeerMessage {
     record Ports(int admin, boolean isAdminLocal, int locks, Bytes key) implements PeerMessage {
         /** The length of a key. */
         public static final int KEY_BYTES = 32;
-
-        @Override
-        public Kind kind() {
-            return Kind.PORTS;
-        }
     }
 }
