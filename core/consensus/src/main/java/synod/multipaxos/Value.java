@@ -15,9 +15,6 @@ public sealed interface Value {
     /** The only instance of {@link Superseded}. */
     Superseded SUPERSEDED = new Superseded();
 
-    /** Returns the kind of this value. */
-    Kind kind();
-
     /**
      * Returns the approximate size of the value in a message or in memory, in bytes. Windows and pages are limited by
      * this size.
@@ -25,28 +22,10 @@ public sealed interface Value {
     int weight();
 
     /**
-     * Kinds of values. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs
-     * work.
-     */
-    enum Kind {
-        NO_OP,
-        LEAD,
-        CONFIGURE,
-        COMMAND,
-        DAMAGED,
-        SUPERSEDED
-    }
-
-    /**
      * Fills a slot that a new leader finds empty, so that later slots can be delivered (<i>Paxos Made Simple</i>,
      * section 3).
      */
     record NoOp() implements Value {
-        @Override
-        public Kind kind() {
-            return Kind.NO_OP;
-        }
-
         @Override
         public int weight() {
             return 16;
@@ -60,11 +39,6 @@ public sealed interface Value {
      * @param ballot the ballot of the leadership
      */
     record Lead(Ballot ballot) implements Value {
-        @Override
-        public Kind kind() {
-            return Kind.LEAD;
-        }
-
         @Override
         public int weight() {
             return 32;
@@ -82,11 +56,6 @@ public sealed interface Value {
     record Configure(long replacedSlot, Membership membership, NodeNumbers diskIds, NodeNumbers generations)
             implements Value {
         @Override
-        public Kind kind() {
-            return Kind.CONFIGURE;
-        }
-
-        @Override
         public int weight() {
             int members = membership.voters().size() + membership.observers().size();
             return 64
@@ -103,11 +72,6 @@ public sealed interface Value {
      */
     record Command(Bytes bytes) implements Value {
         @Override
-        public Kind kind() {
-            return Kind.COMMAND;
-        }
-
-        @Override
         public int weight() {
             return 16 + bytes.length();
         }
@@ -119,11 +83,6 @@ public sealed interface Value {
      */
     record Damaged() implements Value {
         @Override
-        public Kind kind() {
-            return Kind.DAMAGED;
-        }
-
-        @Override
         public int weight() {
             return 16;
         }
@@ -134,11 +93,6 @@ public sealed interface Value {
      * value only in promises.
      */
     record Superseded() implements Value {
-        @Override
-        public Kind kind() {
-            return Kind.SUPERSEDED;
-        }
-
         @Override
         public int weight() {
             return 16;

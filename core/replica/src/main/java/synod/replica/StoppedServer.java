@@ -265,7 +265,7 @@ public final class StoppedServer implements DiskReader {
         boolean hasGap = false;
         for (long slot = log.appliedSlot() + 1; slot <= last; slot++) {
             Entry entry = slot <= chosenUpTo() ? accepted.read(slot, journal) : decided.get(slot);
-            if (entry == null || entry.value().kind() == Value.Kind.DAMAGED) {
+            if (entry == null || entry.value() instanceof Value.Damaged) {
                 throw new UnusableStateException(
                         "slot " + slot + " is lost on this disk: use the disk of another server");
             }
@@ -279,7 +279,7 @@ public final class StoppedServer implements DiskReader {
                 throw new UnusableStateException("these disks have no snapshot, and lack the beginning of the log:"
                         + " inspect the disk of another server, or restore a backup");
             }
-            hasGap |= entry.ballot().equals(Ballot.ZERO) && entry.value().kind() == Value.Kind.NO_OP;
+            hasGap |= entry.ballot().equals(Ballot.ZERO) && entry.value() instanceof Value.NoOp;
             apply(log, slot, entry.value(), nobody);
         }
         return log;
@@ -293,11 +293,11 @@ public final class StoppedServer implements DiskReader {
 
     /** Applies one chosen value. */
     static void apply(LogApplier log, long slot, Value value, OutgoingBatches nobody) {
-        switch (value.kind()) {
-            case COMMAND -> log.apply(slot, ((Value.Command) value).bytes(), nobody);
-            case LEAD -> log.beginLeadership(slot);
-            case CONFIGURE -> log.changeMembership(slot, ((Value.Configure) value).membership());
-            case NO_OP, DAMAGED, SUPERSEDED -> log.skip(slot);
+        switch (value) {
+            case Value.Command command -> log.apply(slot, command.bytes(), nobody);
+            case Value.Lead _ -> log.beginLeadership(slot);
+            case Value.Configure configure -> log.changeMembership(slot, configure.membership());
+            case Value.NoOp _, Value.Damaged _, Value.Superseded _ -> log.skip(slot);
         }
     }
 

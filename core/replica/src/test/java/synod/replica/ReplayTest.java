@@ -97,14 +97,26 @@ final class ReplayTest {
         OutgoingBatches none = new OutgoingBatches(SELF, 0, 1);
         List<String> lines = new ArrayList<>();
         accepted.headMap(chosen[0], true).forEach((slot, value) -> {
-            switch (value.kind()) {
-                case COMMAND -> applier.apply(slot, ((Value.Command) value).bytes(), none);
-                case LEAD -> applier.beginLeadership(slot);
-                case CONFIGURE -> applier.changeMembership(slot, ((Value.Configure) value).membership());
-                case NO_OP -> applier.skip(slot);
-                case DAMAGED, SUPERSEDED -> throw new AssertionError("slot " + slot + " is damaged");
-            }
-            lines.add(slot + " " + value.kind() + " " + Long.toHexString(applier.digest()));
+            String kind = switch (value) {
+                case Value.Command command -> {
+                    applier.apply(slot, command.bytes(), none);
+                    yield "COMMAND";
+                }
+                case Value.Lead _ -> {
+                    applier.beginLeadership(slot);
+                    yield "LEAD";
+                }
+                case Value.Configure configure -> {
+                    applier.changeMembership(slot, configure.membership());
+                    yield "CONFIGURE";
+                }
+                case Value.NoOp _ -> {
+                    applier.skip(slot);
+                    yield "NO_OP";
+                }
+                case Value.Damaged _, Value.Superseded _ -> throw new AssertionError("slot " + slot + " is damaged");
+            };
+            lines.add(slot + " " + kind + " " + Long.toHexString(applier.digest()));
         });
         return lines;
     }

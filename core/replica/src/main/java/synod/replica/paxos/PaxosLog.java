@@ -446,12 +446,12 @@ public final class PaxosLog implements OrderedLog {
     }
 
     private void deliver(long slot, Value value) {
-        switch (value.kind()) {
-            case COMMAND -> delivery().onCommand(slot, ((Value.Command) value).bytes());
-            case LEAD -> delivery().onLeadership(slot);
-            case CONFIGURE -> delivery().onMembership(slot, ((Value.Configure) value).membership());
-            case NO_OP -> delivery().onEmptySlot(slot);
-            case DAMAGED, SUPERSEDED ->
+        switch (value) {
+            case Value.Command command -> delivery().onCommand(slot, command.bytes());
+            case Value.Lead _ -> delivery().onLeadership(slot);
+            case Value.Configure configure -> delivery().onMembership(slot, configure.membership());
+            case Value.NoOp _ -> delivery().onEmptySlot(slot);
+            case Value.Damaged _, Value.Superseded _ ->
                 throw new IllegalStateException("slot " + slot + " was delivered without its value");
         }
         journal.onApplied(slot);

@@ -111,7 +111,7 @@ public record RecoveryPlan(Disk base, SortedMap<Long, Entry> decided, List<Integ
         for (Disk disk : disks) {
             for (Entry entry : disk.undecided) {
                 Entry known = highest.get(entry.slot());
-                boolean isIntact = entry.value().kind() != Value.Kind.DAMAGED;
+                boolean isIntact = !(entry.value() instanceof Value.Damaged);
                 if (entry.slot() > chosen
                         && isIntact
                         && (known == null || entry.ballot().isAbove(known.ballot()))) {

@@ -287,11 +287,11 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     }
 
     private static String text(Value value) {
-        return switch (value.kind()) {
-            case COMMAND -> new String(((Value.Command) value).bytes().toArray(), StandardCharsets.UTF_8);
-            case LEAD -> "lead";
-            case NO_OP -> "no-op";
-            case CONFIGURE, DAMAGED, SUPERSEDED -> "-";
+        return switch (value) {
+            case Value.Command command -> new String(command.bytes().toArray(), StandardCharsets.UTF_8);
+            case Value.Lead _ -> "lead";
+            case Value.NoOp _ -> "no-op";
+            case Value.Configure _, Value.Damaged _, Value.Superseded _ -> "-";
         };
     }
 

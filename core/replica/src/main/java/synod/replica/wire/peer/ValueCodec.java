@@ -84,26 +84,25 @@ public final class ValueCodec {
 
     /** Appends a value. */
     public static void encode(Value value, ByteWriter out) {
-        switch (value.kind()) {
-            case COMMAND -> {
+        switch (value) {
+            case Value.Command command -> {
                 out.writeByte(COMMAND);
-                out.writeSized(((Value.Command) value).bytes());
+                out.writeSized(command.bytes());
             }
-            case NO_OP -> out.writeByte(NO_OP);
-            case LEAD -> {
+            case Value.NoOp _ -> out.writeByte(NO_OP);
+            case Value.Lead lead -> {
                 out.writeByte(LEAD);
-                Fields.writeBallot(((Value.Lead) value).ballot(), out);
+                Fields.writeBallot(lead.ballot(), out);
             }
-            case CONFIGURE -> {
-                Value.Configure configure = (Value.Configure) value;
+            case Value.Configure configure -> {
                 out.writeByte(CONFIGURE);
                 out.writeLong(configure.replacedSlot());
                 encode(configure.membership(), out);
                 Fields.writeNumbers(configure.diskIds(), out);
                 Fields.writeNumbers(configure.generations(), out);
             }
-            case DAMAGED -> out.writeByte(DAMAGED);
-            case SUPERSEDED -> out.writeByte(SUPERSEDED);
+            case Value.Damaged _ -> out.writeByte(DAMAGED);
+            case Value.Superseded _ -> out.writeByte(SUPERSEDED);
         }
     }
 
