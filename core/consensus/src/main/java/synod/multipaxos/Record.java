@@ -9,29 +9,8 @@ import synod.paxos.Ballot;
  */
 @SuppressWarnings("JavaLangClash") // Nothing here needs java.lang.Record.
 public sealed interface Record {
-    /** Returns the kind of this record. */
-    Kind kind();
-
-    /**
-     * Kinds of records. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs
-     * work.
-     */
-    enum Kind {
-        PROMISED,
-        ACCEPTED,
-        CHOSEN_UP_TO,
-        IDENTIFIED,
-        EARLY_VOTES,
-        ADOPTED
-    }
-
     /** The acceptor accepts nothing below this ballot. The record is durable before the promise is sent. */
-    record Promised(Ballot ballot) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.PROMISED;
-        }
-    }
+    record Promised(Ballot ballot) implements Record {}
 
     /**
      * A value was accepted, which also promises the ballot; or it was learnt as chosen. The record is durable before
@@ -41,12 +20,7 @@ public sealed interface Record {
      * @param slot from 1
      * @param value is {@link Value.Damaged} only if the disk has lost the value
      */
-    record Accepted(Ballot ballot, long slot, Value value) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.ACCEPTED;
-        }
-    }
+    record Accepted(Ballot ballot, long slot, Value value) implements Record {}
 
     /**
      * Every slot up to this one is chosen. No message waits for this record, because a replica can learn the same from
@@ -65,11 +39,6 @@ public sealed interface Record {
         public long extend(long certain) {
             return above <= certain ? Math.max(certain, slot) : certain;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.CHOSEN_UP_TO;
-        }
     }
 
     /**
@@ -80,20 +49,10 @@ public sealed interface Record {
      */
     record EarlyVotes(long upTo, long boot) implements Record {
         static final EarlyVotes NONE = new EarlyVotes(0, 0);
-
-        @Override
-        public Kind kind() {
-            return Kind.EARLY_VOTES;
-        }
     }
 
     /** The identity of the replica. It replaces the identity of earlier records. */
-    record Identified(ReplicaIdentity identity) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.IDENTIFIED;
-        }
-    }
+    record Identified(ReplicaIdentity identity) implements Record {}
 
     /**
      * The lineage of the replica. It replaces the lineage of earlier records.
@@ -104,11 +63,6 @@ public sealed interface Record {
         /** Copies the list. */
         public Adopted {
             superseded = List.copyOf(superseded);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.ADOPTED;
         }
     }
 }

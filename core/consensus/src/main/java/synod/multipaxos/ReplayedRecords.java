@@ -35,21 +35,19 @@ record ReplayedRecords(
         boolean hasLostPromises = restored.damage() == Damage.RECORDS;
         SlotLog log = new SlotLog(restored.snapshotSlot() + 1);
         for (Record entry : restored.records()) {
-            switch (entry.kind()) {
-                case ACCEPTED -> {
-                    Record.Accepted accepted = (Record.Accepted) entry;
+            switch (entry) {
+                case Record.Accepted accepted -> {
                     promised = max(promised, accepted.ballot());
                     hasLostPromises |= !replay(accepted, log);
                 }
-                case PROMISED -> promised = max(promised, ((Record.Promised) entry).ballot());
-                case CHOSEN_UP_TO -> {
-                    Record.ChosenUpTo chosen = (Record.ChosenUpTo) entry;
+                case Record.ChosenUpTo chosen -> {
                     hint = chosen.extend(hint);
                     delivered = Math.max(delivered, chosen.slot());
                 }
-                case EARLY_VOTES -> {}
-                case ADOPTED -> ((Record.Adopted) entry).superseded().forEach(log::supersede);
-                case IDENTIFIED -> identity = ((Record.Identified) entry).identity();
+                case Record.Promised promise -> promised = max(promised, promise.ballot());
+                case Record.EarlyVotes _ -> {}
+                case Record.Adopted adopted -> adopted.superseded().forEach(log::supersede);
+                case Record.Identified identified -> identity = identified.identity();
             }
         }
         ReplicaIdentity written = identity;

@@ -363,8 +363,7 @@ class LogMatchingTest {
         Message reply = new Message.IdentityReply(TestReplica.DISK_IDS, NodeNumbers.NONE);
         receive(replica, 2, Lineage.EMPTY, reply);
         assertThat(records(receive(replica, 3, Lineage.EMPTY, reply)))
-                .extracting(Record::kind)
-                .containsExactly(Record.Kind.IDENTIFIED, Record.Kind.ADOPTED);
+                .hasExactlyElementsOfTypes(Record.Identified.class, Record.Adopted.class);
     }
 
     @ParameterizedTest

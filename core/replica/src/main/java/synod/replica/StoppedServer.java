@@ -146,21 +146,20 @@ public final class StoppedServer implements DiskReader {
             throw new UnusableStateException("the journal's record " + position + " cannot be read (" + e.getMessage()
                     + "): another version of Synod wrote it; use that version");
         }
-        switch (decoded.kind()) {
-            case ACCEPTED -> {
-                Record.Accepted value = (Record.Accepted) decoded;
+        switch (decoded) {
+            case Record.Accepted value -> {
                 if (value.slot() > state.slot()) {
                     accepted.add(position, value);
                 }
             }
-            case CHOSEN_UP_TO -> hint = ((Record.ChosenUpTo) decoded).extend(Math.max(hint, state.slot()));
-            case IDENTIFIED -> {
-                identity = ((Record.Identified) decoded).identity();
+            case Record.ChosenUpTo chosen -> hint = chosen.extend(Math.max(hint, state.slot()));
+            case Record.Identified identified -> {
+                identity = identified.identity();
                 ensembles.add(identity.ensembleId());
             }
-            case EARLY_VOTES -> earlyVotesUpTo = ((Record.EarlyVotes) decoded).upTo();
-            case ADOPTED -> ((Record.Adopted) decoded).superseded().forEach(accepted::remove);
-            case PROMISED -> {}
+            case Record.EarlyVotes early -> earlyVotesUpTo = early.upTo();
+            case Record.Adopted adopted -> adopted.superseded().forEach(accepted::remove);
+            case Record.Promised _ -> {}
         }
     }
 

@@ -123,19 +123,18 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     void restore() {
         VoteLedger.Restored found = new VoteLedger.Restored(disk.snapshot.slot);
         for (Record entry : disk.journal) {
-            switch (entry.kind()) {
-                case PROMISED -> found.promised(((Record.Promised) entry).ballot());
-                case ACCEPTED -> {
-                    Record.Accepted accepted = (Record.Accepted) entry;
+            switch (entry) {
+                case Record.Accepted accepted -> {
                     if (!(accepted.value() instanceof Value.Damaged)) {
                         found.accepted(accepted.slot(), accepted.ballot());
                     }
                 }
-                case IDENTIFIED ->
-                    found.identified(((Record.Identified) entry).identity().generations());
-                case CHOSEN_UP_TO, EARLY_VOTES, ADOPTED -> {
+                case Record.ChosenUpTo _, Record.EarlyVotes _, Record.Adopted _ -> {
                     // None is a promise.
                 }
+                case Record.Promised promise -> found.promised(promise.ballot());
+                case Record.Identified identified ->
+                    found.identified(identified.identity().generations());
             }
         }
         cluster.ledger().restored(number, found, wasDamaged);
@@ -188,17 +187,15 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
         disk.isBlank = false;
         disk.journal.add(entry);
         VoteLedger ledger = cluster.ledger();
-        switch (entry.kind()) {
-            case PROMISED -> ledger.promised(number, ((Record.Promised) entry).ballot());
-            case ACCEPTED -> {
-                Record.Accepted accepted = (Record.Accepted) entry;
+        switch (entry) {
+            case Record.Accepted accepted ->
                 ledger.accepted(
                         number, accepted.slot(), accepted.ballot(), ValueCodec.encode(accepted.value()), isVoting);
-            }
-            case IDENTIFIED ->
-                ledger.identified(number, ((Record.Identified) entry).identity().generations());
-            case EARLY_VOTES, ADOPTED -> {}
-            case CHOSEN_UP_TO -> cluster.memberships().onStored(this, ((Record.ChosenUpTo) entry).slot());
+            case Record.ChosenUpTo chosen -> cluster.memberships().onStored(this, chosen.slot());
+            case Record.Promised promise -> ledger.promised(number, promise.ballot());
+            case Record.Identified identified ->
+                ledger.identified(number, identified.identity().generations());
+            case Record.EarlyVotes _, Record.Adopted _ -> {}
         }
     }
 

@@ -101,8 +101,8 @@ final class CorePlantedBugTest {
                                 "a restarted proposer uses a ballot again",
                                 "P1a:",
                                 "ReplayedRecords",
-                                "case PROMISED -> promised = max(promised, ((Record.Promised) entry).ballot());",
-                                "case PROMISED -> promised = max(promised, new Ballot(0, ((Record.Promised) entry).ballot().node()));")
+                                "promised = max(promised, promise.ballot());",
+                                "promised = max(promised, new Ballot(0, promise.ballot().node()));")
                         .and("ReplayedRecords", "promised = max(promised, accepted.ballot());", ""),
                 PlantedBug.of(
                         "a slot is delivered twice",

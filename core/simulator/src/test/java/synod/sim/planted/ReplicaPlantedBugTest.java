@@ -115,8 +115,8 @@ final class ReplicaPlantedBugTest {
                                 "a restarted proposer uses a ballot again",
                                 "promises ballot",
                                 "ReplayedRecords",
-                                "case PROMISED -> promised = max(promised, ((Record.Promised) entry).ballot());",
-                                "case PROMISED -> promised = max(promised, new Ballot(0, ((Record.Promised) entry).ballot().node()));")
+                                "promised = max(promised, promise.ballot());",
+                                "promised = max(promised, new Ballot(0, promise.ballot().node()));")
                         .and("ReplayedRecords", "promised = max(promised, accepted.ballot());", ""),
                 PlantedBug.of(
                                 "a session is ended by what was decided while there was no leader",

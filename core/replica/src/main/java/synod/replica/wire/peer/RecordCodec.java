@@ -42,45 +42,45 @@ public final class RecordCodec {
 
     /** Returns the number for the kind of a record. */
     public static int kind(Record entry) {
-        return switch (entry.kind()) {
-            case PROMISED -> PROMISED;
-            case ACCEPTED -> ACCEPTED;
-            case CHOSEN_UP_TO -> CHOSEN_UP_TO;
-            case IDENTIFIED -> IDENTIFIED;
-            case EARLY_VOTES -> EARLY_VOTES;
-            case ADOPTED -> ADOPTED;
+        return switch (entry) {
+            case Record.Accepted _ -> ACCEPTED;
+            case Record.ChosenUpTo _ -> CHOSEN_UP_TO;
+            case Record.Promised _ -> PROMISED;
+            case Record.Identified _ -> IDENTIFIED;
+            case Record.EarlyVotes _ -> EARLY_VOTES;
+            case Record.Adopted _ -> ADOPTED;
         };
     }
 
     /** Returns the slot of a record; 0 if it has none. */
     public static long slot(Record entry) {
-        return switch (entry.kind()) {
-            case ACCEPTED -> ((Record.Accepted) entry).slot();
-            case CHOSEN_UP_TO -> ((Record.ChosenUpTo) entry).slot();
-            case EARLY_VOTES -> ((Record.EarlyVotes) entry).upTo();
-            case PROMISED, IDENTIFIED, ADOPTED -> 0;
+        return switch (entry) {
+            case Record.Accepted accepted -> accepted.slot();
+            case Record.ChosenUpTo chosen -> chosen.slot();
+            case Record.EarlyVotes early -> early.upTo();
+            case Record.Promised _, Record.Identified _, Record.Adopted _ -> 0;
         };
     }
 
     /** Returns the ballot of a record; {@link Ballot#ZERO} if it has none. */
     public static Ballot ballot(Record entry) {
-        return switch (entry.kind()) {
-            case PROMISED -> ((Record.Promised) entry).ballot();
-            case ACCEPTED -> ((Record.Accepted) entry).ballot();
-            case CHOSEN_UP_TO, IDENTIFIED, EARLY_VOTES, ADOPTED -> Ballot.ZERO;
+        return switch (entry) {
+            case Record.Accepted accepted -> accepted.ballot();
+            case Record.ChosenUpTo _, Record.Identified _, Record.EarlyVotes _, Record.Adopted _ -> Ballot.ZERO;
+            case Record.Promised promise -> promise.ballot();
         };
     }
 
     /** Returns the encoded body of a record. */
     public static Bytes body(Record entry) {
-        return switch (entry.kind()) {
-            case ACCEPTED -> ValueCodec.encode(((Record.Accepted) entry).value());
-            case IDENTIFIED -> encode(((Record.Identified) entry).identity());
+        return switch (entry) {
+            case Record.Accepted accepted -> ValueCodec.encode(accepted.value());
             // Earlier releases ignore this body, so they still read the journal.
-            case CHOSEN_UP_TO -> encodeNumber(((Record.ChosenUpTo) entry).above());
-            case EARLY_VOTES -> encodeNumber(((Record.EarlyVotes) entry).boot());
-            case ADOPTED -> LineageCodec.encode((Record.Adopted) entry);
-            case PROMISED -> Bytes.EMPTY;
+            case Record.ChosenUpTo chosen -> encodeNumber(chosen.above());
+            case Record.Identified identified -> encode(identified.identity());
+            case Record.EarlyVotes early -> encodeNumber(early.boot());
+            case Record.Adopted adopted -> LineageCodec.encode(adopted);
+            case Record.Promised _ -> Bytes.EMPTY;
         };
     }
 
