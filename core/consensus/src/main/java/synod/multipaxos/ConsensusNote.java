@@ -12,38 +12,6 @@ import synod.paxos.Ballot;
 
 /** Report of the log to its host. */
 public sealed interface ConsensusNote extends Note {
-    /**
-     * Kinds of notes. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs
-     * work.
-     */
-    enum Kind {
-        ELECTED,
-        CAMPAIGNING,
-        STEPPED_DOWN,
-        LEADER_CHANGED,
-        SEED_REJECTED,
-        QUORUM_LOST,
-        QUORUM_REGAINED,
-        IGNORED,
-        READ_READY,
-        READ_REFUSED,
-        NEEDS_SNAPSHOT,
-        PROPOSAL_DROPPED,
-        TRANSFER_FAILED,
-        VALUE_LOST,
-        SLOT_REPAIRED,
-        ENSEMBLE_FORMED,
-        RECOVERING,
-        RECOVERED,
-        PROMISES_LOST,
-        MEMBERSHIP_CHANGED,
-        MEMBERSHIP_COMPLETE,
-        MEMBERSHIP_CHANGE_REFUSED
-    }
-
-    /** Returns the kind of this note. */
-    Kind kind();
-
     /** Reason of a leader to stop leading. */
     enum StepDownReason {
         /** There is a higher ballot. */
@@ -123,11 +91,6 @@ public sealed interface ConsensusNote extends Note {
      */
     record Elected(Ballot ballot, long slot) implements ConsensusNote {
         @Override
-        public Kind kind() {
-            return Kind.ELECTED;
-        }
-
-        @Override
         public LogLine logLine() {
             // The host logs changes of the leader, because their text depends on earlier notes.
             return LogLine.NONE;
@@ -137,11 +100,6 @@ public sealed interface ConsensusNote extends Note {
     /** This node started an election under this ballot. */
     record Campaigning(Ballot ballot) implements ConsensusNote {
         @Override
-        public Kind kind() {
-            return Kind.CAMPAIGNING;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.debug("asking for promises under ballot {}", ballot);
         }
@@ -149,11 +107,6 @@ public sealed interface ConsensusNote extends Note {
 
     /** This node no longer leads. */
     record SteppedDown(Ballot ballot, StepDownReason reason) implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.STEPPED_DOWN;
-        }
-
         @Override
         public LogLine logLine() {
             // The host logs changes of the leader, because their text depends on earlier notes.
@@ -169,11 +122,6 @@ public sealed interface ConsensusNote extends Note {
      */
     record LeaderChanged(@Nullable NodeId leader, Ballot ballot) implements ConsensusNote {
         @Override
-        public Kind kind() {
-            return Kind.LEADER_CHANGED;
-        }
-
-        @Override
         public LogLine logLine() {
             // The host logs changes of the leader, because their text depends on earlier notes.
             return LogLine.NONE;
@@ -182,11 +130,6 @@ public sealed interface ConsensusNote extends Note {
 
     /** The ensemble was formed without this node's seed, so the initial data of this node is wrong. */
     record SeedRejected() implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.SEED_REJECTED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(
@@ -197,11 +140,6 @@ public sealed interface ConsensusNote extends Note {
     /** No value can be chosen now, as far as this node knows. */
     record QuorumLost() implements ConsensusNote {
         @Override
-        public Kind kind() {
-            return Kind.QUORUM_LOST;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.NONE;
         }
@@ -209,11 +147,6 @@ public sealed interface ConsensusNote extends Note {
 
     /** This node hears a leader again. */
     record QuorumRegained() implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.QUORUM_REGAINED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.NONE;
@@ -228,11 +161,6 @@ public sealed interface ConsensusNote extends Note {
             for (IgnoreReason reason : IgnoreReason.values()) {
                 ALL.put(reason, new Ignored(reason));
             }
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.IGNORED;
         }
 
         /** Returns the shared instance for a reason, without allocation. */
@@ -267,11 +195,6 @@ public sealed interface ConsensusNote extends Note {
      */
     record ReadReady(long token, long slot) implements ConsensusNote {
         @Override
-        public Kind kind() {
-            return Kind.READ_READY;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.NONE;
         }
@@ -283,11 +206,6 @@ public sealed interface ConsensusNote extends Note {
      * @param token the token of the question
      */
     record ReadRefused(long token) implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.READ_REFUSED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.NONE;
@@ -302,11 +220,6 @@ public sealed interface ConsensusNote extends Note {
      */
     record NeedsSnapshot(NodeId from, long slot) implements ConsensusNote {
         @Override
-        public Kind kind() {
-            return Kind.NEEDS_SNAPSHOT;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.info(
                             "too far behind to replay the log: fetching a snapshot from server {}. Clients must use"
@@ -318,11 +231,6 @@ public sealed interface ConsensusNote extends Note {
 
     /** A command was not proposed. */
     record ProposalDropped(Bytes command) implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.PROPOSAL_DROPPED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.NONE;
@@ -336,11 +244,6 @@ public sealed interface ConsensusNote extends Note {
      */
     record TransferFailed(@Nullable NodeId to) implements ConsensusNote {
         @Override
-        public Kind kind() {
-            return Kind.TRANSFER_FAILED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.info("cannot hand over leadership: no other voter was ready in time");
         }
@@ -352,11 +255,6 @@ public sealed interface ConsensusNote extends Note {
      * @param ballot the value was accepted under this ballot
      */
     record ValueLost(long slot, Ballot ballot) implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.VALUE_LOST;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.error(
@@ -370,11 +268,6 @@ public sealed interface ConsensusNote extends Note {
     /** A damaged slot has its value again. */
     record SlotRepaired(long slot) implements ConsensusNote {
         @Override
-        public Kind kind() {
-            return Kind.SLOT_REPAIRED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.info("repaired slot {}, which was damaged on this disk", slot);
         }
@@ -382,11 +275,6 @@ public sealed interface ConsensusNote extends Note {
 
     /** The ensemble is formed, or this replica has learnt that it is. */
     record EnsembleFormed(long ensembleId) implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.ENSEMBLE_FORMED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.info("this server belongs to ensemble {}", Long.toHexString(ensembleId));
@@ -399,11 +287,6 @@ public sealed interface ConsensusNote extends Note {
      * @param generation the new generation, or 0 if it is not chosen yet
      */
     record Recovering(long generation) implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.RECOVERING;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(
@@ -421,11 +304,6 @@ public sealed interface ConsensusNote extends Note {
      */
     record Recovered(long generation, long floor) implements ConsensusNote {
         @Override
-        public Kind kind() {
-            return Kind.RECOVERED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.info("this server votes again: it has caught up with the other voters, at slot {}", floor);
         }
@@ -433,11 +311,6 @@ public sealed interface ConsensusNote extends Note {
 
     /** This replica has lost its promises, and the other voters cannot replace them. It needs an operator. */
     record PromisesLost() implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.PROMISES_LOST;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.error(
@@ -448,11 +321,6 @@ public sealed interface ConsensusNote extends Note {
 
     /** This node knows that another membership was chosen. It applies to all slots after this one. */
     record MembershipChanged(long slot, Membership membership) implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.MEMBERSHIP_CHANGED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.info(
@@ -477,11 +345,6 @@ public sealed interface ConsensusNote extends Note {
      */
     record MembershipComplete(long slot) implements ConsensusNote {
         @Override
-        public Kind kind() {
-            return Kind.MEMBERSHIP_COMPLETE;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.info(
                     "a quorum has stored the new member list: any server that it has removed may be stopped now");
@@ -490,11 +353,6 @@ public sealed interface ConsensusNote extends Note {
 
     /** A requested membership was not proposed. */
     record MembershipChangeRefused(ChangeRefusal reason) implements ConsensusNote {
-        @Override
-        public Kind kind() {
-            return Kind.MEMBERSHIP_CHANGE_REFUSED;
-        }
-
         @Override
         public LogLine logLine() {
             String text = switch (reason) {

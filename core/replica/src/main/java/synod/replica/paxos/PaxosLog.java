@@ -401,38 +401,35 @@ public final class PaxosLog implements OrderedLog {
     }
 
     private void report(ConsensusNote note) {
-        switch (note.kind()) {
-            case ELECTED -> delivery().onLeading(true);
-            case STEPPED_DOWN -> {
-                if (((ConsensusNote.SteppedDown) note).reason() == ConsensusNote.StepDownReason.TRANSFERRED) {
+        switch (note) {
+            case ConsensusNote.ReadReady ready -> delivery().onReadIndex(ready.token(), ready.slot());
+            case ConsensusNote.Elected _ -> delivery().onLeading(true);
+            case ConsensusNote.SteppedDown stepped -> {
+                if (stepped.reason() == ConsensusNote.StepDownReason.TRANSFERRED) {
                     delivery().onHandedOver();
                 }
                 delivery().onLeading(false);
             }
-            case LEADER_CHANGED -> delivery().onLeader(((ConsensusNote.LeaderChanged) note).leader());
-            case READ_READY -> {
-                ConsensusNote.ReadReady ready = (ConsensusNote.ReadReady) note;
-                delivery().onReadIndex(ready.token(), ready.slot());
-            }
-            case READ_REFUSED -> delivery().onReadIndex(((ConsensusNote.ReadRefused) note).token(), -1);
-            case SEED_REJECTED -> delivery().onWrongState();
-            case NEEDS_SNAPSHOT -> delivery().onSnapshotNeeded(((ConsensusNote.NeedsSnapshot) note).from());
-            case PROPOSAL_DROPPED -> delivery().onProposalsDropped();
-            case ENSEMBLE_FORMED -> delivery().onFormed();
-            case MEMBERSHIP_CHANGE_REFUSED -> changeRefusal = ((ConsensusNote.MembershipChangeRefused) note).reason();
+            case ConsensusNote.LeaderChanged changed -> delivery().onLeader(changed.leader());
+            case ConsensusNote.ReadRefused refused -> delivery().onReadIndex(refused.token(), -1);
+            case ConsensusNote.SeedRejected _ -> delivery().onWrongState();
+            case ConsensusNote.NeedsSnapshot need -> delivery().onSnapshotNeeded(need.from());
+            case ConsensusNote.ProposalDropped _ -> delivery().onProposalsDropped();
+            case ConsensusNote.EnsembleFormed _ -> delivery().onFormed();
+            case ConsensusNote.MembershipChangeRefused refused -> changeRefusal = refused.reason();
             // Only the operator needs these.
-            case CAMPAIGNING,
-                    QUORUM_LOST,
-                    QUORUM_REGAINED,
-                    IGNORED,
-                    TRANSFER_FAILED,
-                    VALUE_LOST,
-                    SLOT_REPAIRED,
-                    RECOVERING,
-                    RECOVERED,
-                    PROMISES_LOST,
-                    MEMBERSHIP_CHANGED,
-                    MEMBERSHIP_COMPLETE -> {}
+            case ConsensusNote.Campaigning _,
+                    ConsensusNote.QuorumLost _,
+                    ConsensusNote.QuorumRegained _,
+                    ConsensusNote.Ignored _,
+                    ConsensusNote.TransferFailed _,
+                    ConsensusNote.ValueLost _,
+                    ConsensusNote.SlotRepaired _,
+                    ConsensusNote.Recovering _,
+                    ConsensusNote.Recovered _,
+                    ConsensusNote.PromisesLost _,
+                    ConsensusNote.MembershipChanged _,
+                    ConsensusNote.MembershipComplete _ -> {}
         }
     }
 

@@ -381,41 +381,37 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     }
 
     private void check(ConsensusNote note) {
-        switch (note.kind()) {
-            case ELECTED -> cluster.ledger().elected(number, ((ConsensusNote.Elected) note).ballot());
-            case LEADER_CHANGED -> {
-                ConsensusNote.LeaderChanged changed = (ConsensusNote.LeaderChanged) note;
+        switch (note) {
+            case ConsensusNote.ReadReady ready -> reads.ready(this, ready.token(), ready.slot());
+            case ConsensusNote.Elected elected -> cluster.ledger().elected(number, elected.ballot());
+            case ConsensusNote.LeaderChanged changed -> {
                 if (id.equals(changed.leader())) {
                     requireNoLeaseBelow(changed.ballot());
                 }
             }
-            case READ_READY -> {
-                ConsensusNote.ReadReady ready = (ConsensusNote.ReadReady) note;
-                reads.ready(this, ready.token(), ready.slot());
-            }
-            case NEEDS_SNAPSHOT -> fetch(((ConsensusNote.NeedsSnapshot) note).from());
-            case MEMBERSHIP_COMPLETE -> {
-                long slot = ((ConsensusNote.MembershipComplete) note).slot();
+            case ConsensusNote.NeedsSnapshot need -> fetch(need.from());
+            case ConsensusNote.MembershipComplete complete -> {
+                long slot = complete.slot();
                 cluster.memberships().onComplete(this, slot);
                 cluster.onMembershipComplete(slot, core().membership());
             }
-            case RECOVERING -> cluster.onRecovering(this, ((ConsensusNote.Recovering) note).generation());
-            case RECOVERED -> cluster.memberships().onRecovered(this, ((ConsensusNote.Recovered) note).generation());
-            case PROMISES_LOST, VALUE_LOST ->
+            case ConsensusNote.Recovering recovering -> cluster.onRecovering(this, recovering.generation());
+            case ConsensusNote.Recovered recovered -> cluster.memberships().onRecovered(this, recovered.generation());
+            case ConsensusNote.PromisesLost _, ConsensusNote.ValueLost _ ->
                 throw new LogViolationException("n" + number + " stops although a quorum has intact copies: " + note);
-            case CAMPAIGNING,
-                    STEPPED_DOWN,
-                    SEED_REJECTED,
-                    QUORUM_LOST,
-                    QUORUM_REGAINED,
-                    IGNORED,
-                    READ_REFUSED,
-                    PROPOSAL_DROPPED,
-                    TRANSFER_FAILED,
-                    SLOT_REPAIRED,
-                    ENSEMBLE_FORMED,
-                    MEMBERSHIP_CHANGED,
-                    MEMBERSHIP_CHANGE_REFUSED -> {}
+            case ConsensusNote.Campaigning _,
+                    ConsensusNote.SteppedDown _,
+                    ConsensusNote.SeedRejected _,
+                    ConsensusNote.QuorumLost _,
+                    ConsensusNote.QuorumRegained _,
+                    ConsensusNote.Ignored _,
+                    ConsensusNote.ReadRefused _,
+                    ConsensusNote.ProposalDropped _,
+                    ConsensusNote.TransferFailed _,
+                    ConsensusNote.SlotRepaired _,
+                    ConsensusNote.EnsembleFormed _,
+                    ConsensusNote.MembershipChanged _,
+                    ConsensusNote.MembershipChangeRefused _ -> {}
         }
     }
 

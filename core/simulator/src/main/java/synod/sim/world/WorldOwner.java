@@ -301,8 +301,8 @@ final class WorldOwner implements ServerOwner {
     }
 
     private void onConsensusNote(SimServer node, ConsensusNote note) {
-        switch (note.kind()) {
-            case ELECTED -> {
+        switch (note) {
+            case ConsensusNote.Elected _ -> {
                 if (!world.isVoter(node.id) && !world.workloads.changesMembers()) {
                     throw new ViolationException(node + " leads, but is not a voter");
                 }
@@ -310,30 +310,30 @@ final class WorldOwner implements ServerOwner {
                 checker(node).onElected(node.id);
                 expiries.onElected(node.id);
             }
-            case STEPPED_DOWN -> {
+            case ConsensusNote.SteppedDown stepped -> {
                 checker(node).onSteppedDown(node.id);
-                expiries.onSteppedDown((ConsensusNote.SteppedDown) note);
+                expiries.onSteppedDown(stepped);
             }
-            case RECOVERED -> count("recovered from a lost disk");
-            case SLOT_REPAIRED -> count("slot repaired");
-            case CAMPAIGNING,
-                    LEADER_CHANGED,
-                    SEED_REJECTED,
-                    QUORUM_LOST,
-                    QUORUM_REGAINED,
-                    IGNORED,
-                    READ_READY,
-                    READ_REFUSED,
-                    NEEDS_SNAPSHOT,
-                    PROPOSAL_DROPPED,
-                    TRANSFER_FAILED,
-                    VALUE_LOST,
-                    ENSEMBLE_FORMED,
-                    RECOVERING,
-                    PROMISES_LOST,
-                    MEMBERSHIP_CHANGED,
-                    MEMBERSHIP_COMPLETE,
-                    MEMBERSHIP_CHANGE_REFUSED -> {
+            case ConsensusNote.Recovered _ -> count("recovered from a lost disk");
+            case ConsensusNote.SlotRepaired _ -> count("slot repaired");
+            case ConsensusNote.ReadReady _,
+                    ConsensusNote.Campaigning _,
+                    ConsensusNote.LeaderChanged _,
+                    ConsensusNote.SeedRejected _,
+                    ConsensusNote.QuorumLost _,
+                    ConsensusNote.QuorumRegained _,
+                    ConsensusNote.Ignored _,
+                    ConsensusNote.ReadRefused _,
+                    ConsensusNote.NeedsSnapshot _,
+                    ConsensusNote.ProposalDropped _,
+                    ConsensusNote.TransferFailed _,
+                    ConsensusNote.ValueLost _,
+                    ConsensusNote.EnsembleFormed _,
+                    ConsensusNote.Recovering _,
+                    ConsensusNote.PromisesLost _,
+                    ConsensusNote.MembershipChanged _,
+                    ConsensusNote.MembershipComplete _,
+                    ConsensusNote.MembershipChangeRefused _ -> {
                 // The trace is sufficient.
             }
         }

@@ -428,53 +428,49 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     }
 
     private void noted(int node, Server server, ConsensusNote note) {
-        switch (note.kind()) {
-            case CAMPAIGNING -> {
-                Ballot ballot = ((ConsensusNote.Campaigning) note).ballot();
+        switch (note) {
+            case ConsensusNote.ReadReady read ->
+                reply(node, read.token(), "slot " + read.slot(), reader -> confirm(reader, read.token(), read.slot()));
+            case ConsensusNote.Campaigning campaigning -> {
+                Ballot ballot = campaigning.ballot();
                 ballotEvent(Kind.NOTE, node, "starts ballot " + word(ballot), ballot);
             }
-            case ELECTED -> {
+            case ConsensusNote.Elected elected -> {
                 server.wasLeading = true;
-                Ballot ballot = ((ConsensusNote.Elected) note).ballot();
+                Ballot ballot = elected.ballot();
                 ballotEvent(Kind.STATE, node, "leads " + word(ballot), ballot);
             }
-            case STEPPED_DOWN -> {
+            case ConsensusNote.SteppedDown stepped -> {
                 server.wasLeading = false;
-                String reason = ((ConsensusNote.SteppedDown) note).reason().name();
+                String reason = stepped.reason().name();
                 String text = reason.toLowerCase(Locale.ROOT).replace('_', ' ');
                 recorder.event(Kind.STATE, node, "no longer leads", text, Tone.PLAIN);
             }
-            case LEADER_CHANGED -> {
-                ConsensusNote.LeaderChanged changed = (ConsensusNote.LeaderChanged) note;
-                follow(node, changed.leader(), changed.ballot());
-            }
-            case READ_READY -> {
-                ConsensusNote.ReadReady read = (ConsensusNote.ReadReady) note;
-                reply(node, read.token(), "slot " + read.slot(), reader -> confirm(reader, read.token(), read.slot()));
-            }
-            case READ_REFUSED -> askLeader(node, ((ConsensusNote.ReadRefused) note).token());
-            case PROPOSAL_DROPPED -> {
-                Bytes command = ((ConsensusNote.ProposalDropped) note).command();
+            case ConsensusNote.LeaderChanged changed -> follow(node, changed.leader(), changed.ballot());
+            case ConsensusNote.ReadRefused refused -> askLeader(node, refused.token());
+            case ConsensusNote.ProposalDropped dropped -> {
+                Bytes command = dropped.command();
                 forward(node, core(node).leader(), command, this::proposal);
             }
-            case QUORUM_LOST -> recorder.event(Kind.NOTE, node, "reaches no quorum", "", Tone.PLAIN);
-            case RECOVERING -> recorder.event(Kind.NOTE, node, "does not vote", "its disk was lost", Tone.PLAIN);
-            case RECOVERED -> {
-                String text = "generation " + ((ConsensusNote.Recovered) note).generation();
+            case ConsensusNote.QuorumLost _ -> recorder.event(Kind.NOTE, node, "reaches no quorum", "", Tone.PLAIN);
+            case ConsensusNote.Recovering _ ->
+                recorder.event(Kind.NOTE, node, "does not vote", "its disk was lost", Tone.PLAIN);
+            case ConsensusNote.Recovered recovered -> {
+                String text = "generation " + recovered.generation();
                 recorder.event(Kind.NOTE, node, "votes again", text, Tone.PLAIN);
             }
-            case SEED_REJECTED,
-                    QUORUM_REGAINED,
-                    IGNORED,
-                    NEEDS_SNAPSHOT,
-                    TRANSFER_FAILED,
-                    VALUE_LOST,
-                    SLOT_REPAIRED,
-                    ENSEMBLE_FORMED,
-                    PROMISES_LOST,
-                    MEMBERSHIP_CHANGED,
-                    MEMBERSHIP_COMPLETE,
-                    MEMBERSHIP_CHANGE_REFUSED -> {
+            case ConsensusNote.SeedRejected _,
+                    ConsensusNote.QuorumRegained _,
+                    ConsensusNote.Ignored _,
+                    ConsensusNote.NeedsSnapshot _,
+                    ConsensusNote.TransferFailed _,
+                    ConsensusNote.ValueLost _,
+                    ConsensusNote.SlotRepaired _,
+                    ConsensusNote.EnsembleFormed _,
+                    ConsensusNote.PromisesLost _,
+                    ConsensusNote.MembershipChanged _,
+                    ConsensusNote.MembershipComplete _,
+                    ConsensusNote.MembershipChangeRefused _ -> {
                 // The picture does not show these.
             }
         }

@@ -55,20 +55,19 @@ final class LeaderStats {
     }
 
     private void countElection(ConsensusNote note, long now) {
-        switch (note.kind()) {
-            case ELECTED -> {
+        switch (note) {
+            case ConsensusNote.Elected elected -> {
                 leads = true;
-                findLeader(((ConsensusNote.Elected) note).ballot(), now);
+                findLeader(elected.ballot(), now);
             }
-            case STEPPED_DOWN -> {
+            case ConsensusNote.SteppedDown stepped -> {
                 leads = false;
-                ConsensusNote.StepDownReason reason = ((ConsensusNote.SteppedDown) note).reason();
+                ConsensusNote.StepDownReason reason = stepped.reason();
                 // A voter of this leader has promised a higher ballot to another server.
                 disloyalVoters += reason == ConsensusNote.StepDownReason.PREEMPTED ? 1 : 0;
                 loseLeader(now);
             }
-            case LEADER_CHANGED -> {
-                ConsensusNote.LeaderChanged changed = (ConsensusNote.LeaderChanged) note;
+            case ConsensusNote.LeaderChanged changed -> {
                 if (changed.leader() == null) {
                     loseLeader(now);
                 } else {
@@ -76,25 +75,25 @@ final class LeaderStats {
                 }
             }
             // No metric counts these.
-            case CAMPAIGNING,
-                    SEED_REJECTED,
-                    QUORUM_LOST,
-                    QUORUM_REGAINED,
-                    IGNORED,
-                    READ_READY,
-                    READ_REFUSED,
-                    NEEDS_SNAPSHOT,
-                    PROPOSAL_DROPPED,
-                    TRANSFER_FAILED,
-                    VALUE_LOST,
-                    SLOT_REPAIRED,
-                    ENSEMBLE_FORMED,
-                    RECOVERING,
-                    RECOVERED,
-                    PROMISES_LOST,
-                    MEMBERSHIP_CHANGED,
-                    MEMBERSHIP_COMPLETE,
-                    MEMBERSHIP_CHANGE_REFUSED -> {}
+            case ConsensusNote.ReadReady _,
+                    ConsensusNote.Campaigning _,
+                    ConsensusNote.SeedRejected _,
+                    ConsensusNote.QuorumLost _,
+                    ConsensusNote.QuorumRegained _,
+                    ConsensusNote.Ignored _,
+                    ConsensusNote.ReadRefused _,
+                    ConsensusNote.NeedsSnapshot _,
+                    ConsensusNote.ProposalDropped _,
+                    ConsensusNote.TransferFailed _,
+                    ConsensusNote.ValueLost _,
+                    ConsensusNote.SlotRepaired _,
+                    ConsensusNote.EnsembleFormed _,
+                    ConsensusNote.Recovering _,
+                    ConsensusNote.Recovered _,
+                    ConsensusNote.PromisesLost _,
+                    ConsensusNote.MembershipChanged _,
+                    ConsensusNote.MembershipComplete _,
+                    ConsensusNote.MembershipChangeRefused _ -> {}
         }
     }
 
