@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Effects;
 import synod.kernel.FlexibleQuorums;
 import synod.kernel.HierarchicalQuorums;
+import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -282,17 +283,12 @@ final class Bootstrap {
 
     /** Java specifies the hash code of a list of integers, but not that of a record. */
     private static int digest(Quorums quorums) {
-        return switch (quorums.kind()) {
-            case MAJORITY -> quorums.voters();
-            case WEIGHTED -> ((WeightedQuorums) quorums).weights().hashCode();
-            case HIERARCHICAL -> {
-                HierarchicalQuorums hierarchy = (HierarchicalQuorums) quorums;
-                yield 31 * hierarchy.groups().hashCode() + hierarchy.weights().hashCode();
-            }
-            case FLEXIBLE -> {
-                FlexibleQuorums sizes = (FlexibleQuorums) quorums;
-                yield 31 * (31 * sizes.voters() + sizes.prepareSize()) + sizes.acceptSize();
-            }
+        return switch (quorums) {
+            case MajorityQuorums _ -> quorums.voters();
+            case WeightedQuorums weighted -> weighted.weights().hashCode();
+            case HierarchicalQuorums hierarchy ->
+                31 * hierarchy.groups().hashCode() + hierarchy.weights().hashCode();
+            case FlexibleQuorums sizes -> 31 * (31 * sizes.voters() + sizes.prepareSize()) + sizes.acceptSize();
         };
     }
 }

@@ -5,9 +5,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Core;
 import synod.kernel.Effects;
+import synod.kernel.FlexibleQuorums;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.kernel.Quorums;
 
 /**
  * Server of an ensemble that uses ZAB, the protocol of Apache ZooKeeper. It elects a leader and then leads, follows or
@@ -39,7 +39,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
      * @throws IllegalArgumentException if the quorums of one phase may have no common voter
      */
     public Zab(NodeId self, ZabSettings settings, RestoredHistory restored) {
-        if (restored.members().membership().quorums().kind() == Quorums.Kind.FLEXIBLE) {
+        if (restored.members().membership().quorums() instanceof FlexibleQuorums) {
             throw new IllegalArgumentException("ZAB needs quorums of which any two have a common voter");
         }
         this.self = self;

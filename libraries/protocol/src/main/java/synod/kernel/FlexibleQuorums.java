@@ -34,9 +34,4 @@ public record FlexibleQuorums(int voters, int prepareSize, int acceptSize) imple
     public boolean isAcceptQuorum(long set) {
         return Long.bitCount(set & allVoters()) >= acceptSize;
     }
-
-    @Override
-    public Kind kind() {
-        return Kind.FLEXIBLE;
-    }
 }

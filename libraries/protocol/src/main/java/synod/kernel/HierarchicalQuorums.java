@@ -76,9 +76,4 @@ public record HierarchicalQuorums(List<Integer> groups, List<Integer> weights) i
         }
         return sum;
     }
-
-    @Override
-    public Kind kind() {
-        return Kind.HIERARCHICAL;
-    }
 }

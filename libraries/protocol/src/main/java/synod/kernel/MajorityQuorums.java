@@ -20,9 +20,4 @@ public record MajorityQuorums(int voters) implements Quorums {
     public boolean isAcceptQuorum(long set) {
         return isPrepareQuorum(set);
     }
-
-    @Override
-    public Kind kind() {
-        return Kind.MAJORITY;
-    }
 }

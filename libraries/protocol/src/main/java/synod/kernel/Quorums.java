@@ -11,19 +11,6 @@ package synod.kernel;
  * <p>A set that contains a quorum is a quorum.
  */
 public sealed interface Quorums permits MajorityQuorums, WeightedQuorums, HierarchicalQuorums, FlexibleQuorums {
-    /** Returns the kind of these quorums. */
-    Kind kind();
-
-    /**
-     * Kinds of quorums. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs work.
-     */
-    enum Kind {
-        MAJORITY,
-        WEIGHTED,
-        HIERARCHICAL,
-        FLEXIBLE
-    }
-
     /** Maximum number of voters in a mask. */
     int MAX_VOTERS = 64;
 

@@ -46,9 +46,4 @@ public record WeightedQuorums(List<Integer> weights) implements Quorums {
         }
         return sum;
     }
-
-    @Override
-    public Kind kind() {
-        return Kind.WEIGHTED;
-    }
 }

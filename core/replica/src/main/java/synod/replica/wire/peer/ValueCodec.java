@@ -182,20 +182,18 @@ public final class ValueCodec {
     }
 
     static void encode(Quorums quorums, ByteWriter out) {
-        switch (quorums.kind()) {
-            case MAJORITY -> out.writeByte(MAJORITY);
-            case WEIGHTED -> {
+        switch (quorums) {
+            case MajorityQuorums _ -> out.writeByte(MAJORITY);
+            case WeightedQuorums weighted -> {
                 out.writeByte(WEIGHTED);
-                writeInts(((WeightedQuorums) quorums).weights(), out);
+                writeInts(weighted.weights(), out);
             }
-            case HIERARCHICAL -> {
-                HierarchicalQuorums hierarchical = (HierarchicalQuorums) quorums;
+            case HierarchicalQuorums hierarchical -> {
                 out.writeByte(HIERARCHICAL);
                 writeInts(hierarchical.groups(), out);
                 writeInts(hierarchical.weights(), out);
             }
-            case FLEXIBLE -> {
-                FlexibleQuorums flexible = (FlexibleQuorums) quorums;
+            case FlexibleQuorums flexible -> {
                 out.writeByte(FLEXIBLE);
                 out.writeByte(flexible.prepareSize());
                 out.writeByte(flexible.acceptSize());
