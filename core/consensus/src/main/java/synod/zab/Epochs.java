@@ -11,10 +11,10 @@ final class Epochs {
     /** Restores the epochs. A new server has neither record and starts in epoch 0. */
     Epochs(List<Record> records) {
         for (Record entry : records) {
-            switch (entry.kind()) {
-                case ACCEPTED_EPOCH -> accepted = ((Record.AcceptedEpoch) entry).epoch();
-                case CURRENT_EPOCH -> current = ((Record.CurrentEpoch) entry).epoch();
-                case APPENDED, TRUNCATED, REPLACED, CONFIGURED -> {}
+            switch (entry) {
+                case Record.AcceptedEpoch promise -> accepted = promise.epoch();
+                case Record.CurrentEpoch taken -> current = taken.epoch();
+                case Record.Appended _, Record.Truncated _, Record.Replaced _, Record.Configured _ -> {}
             }
         }
     }

@@ -5,50 +5,17 @@ import java.util.List;
 /** Durable record of a server. A server restores its state from its snapshot and its records, in their order. */
 @SuppressWarnings("JavaLangClash") // Nothing here needs java.lang.Record.
 public sealed interface Record {
-    /** Returns the kind of this record. */
-    Kind kind();
-
-    /** Kinds of records. A switch over them has no {@code default}: a new kind then breaks the build. */
-    enum Kind {
-        ACCEPTED_EPOCH,
-        CURRENT_EPOCH,
-        APPENDED,
-        TRUNCATED,
-        REPLACED,
-        CONFIGURED
-    }
-
     /** The server follows no leader of a lower epoch. The record is durable before the promise is sent. */
-    record AcceptedEpoch(long epoch) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.ACCEPTED_EPOCH;
-        }
-    }
+    record AcceptedEpoch(long epoch) implements Record {}
 
     /** The server has stored the whole initial history of the leader of this epoch. */
-    record CurrentEpoch(long epoch) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.CURRENT_EPOCH;
-        }
-    }
+    record CurrentEpoch(long epoch) implements Record {}
 
     /** The history has one more transaction. */
-    record Appended(Transaction transaction) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.APPENDED;
-        }
-    }
+    record Appended(Transaction transaction) implements Record {}
 
     /** The history ends with this transaction. Later ones were never committed. */
-    record Truncated(long zxid) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.TRUNCATED;
-        }
-    }
+    record Truncated(long zxid) implements Record {}
 
     /**
      * A snapshot from the leader and these transactions replace the history. The host makes all of it durable in one
@@ -62,11 +29,6 @@ public sealed interface Record {
         public Replaced {
             transactions = List.copyOf(transactions);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.REPLACED;
-        }
     }
 
     /**
@@ -74,10 +36,5 @@ public sealed interface Record {
      *
      * @param announced the newest members of the last leader; without meaning unless they are newer than the active ones
      */
-    record Configured(ZabMembers active, ZabMembers announced) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.CONFIGURED;
-        }
-    }
+    record Configured(ZabMembers active, ZabMembers announced) implements Record {}
 }

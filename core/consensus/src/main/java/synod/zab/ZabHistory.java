@@ -20,17 +20,17 @@ final class ZabHistory {
         base = snapshotZxid;
         deliveredUpTo = snapshotZxid;
         for (Record entry : records) {
-            switch (entry.kind()) {
-                case APPENDED -> entries.add(((Record.Appended) entry).transaction());
-                case TRUNCATED -> {
-                    long last = ((Record.Truncated) entry).zxid();
+            switch (entry) {
+                case Record.Appended appended -> entries.add(appended.transaction());
+                case Record.Truncated truncated -> {
+                    long last = truncated.zxid();
                     entries.removeIf(transaction -> transaction.zxid() > last);
                 }
-                case REPLACED -> {
+                case Record.Replaced replaced -> {
                     entries.clear();
-                    entries.addAll(((Record.Replaced) entry).transactions());
+                    entries.addAll(replaced.transactions());
                 }
-                case ACCEPTED_EPOCH, CURRENT_EPOCH, CONFIGURED -> {}
+                case Record.AcceptedEpoch _, Record.CurrentEpoch _, Record.Configured _ -> {}
             }
         }
         entries.removeIf(transaction -> transaction.zxid() <= snapshotZxid);

@@ -85,16 +85,16 @@ final class ZabJournal {
 
     /** Takes a record that the journal has at this position. */
     void remember(long position, Record entry) {
-        switch (entry.kind()) {
-            case ACCEPTED_EPOCH -> acceptedEpoch = ((Record.AcceptedEpoch) entry).epoch();
-            case CURRENT_EPOCH -> currentEpoch = ((Record.CurrentEpoch) entry).epoch();
-            case CONFIGURED -> members = entry;
-            case APPENDED -> positions.put(ZabRecordCodec.number(entry), position);
-            case TRUNCATED ->
+        switch (entry) {
+            case Record.Appended _ -> positions.put(ZabRecordCodec.number(entry), position);
+            case Record.AcceptedEpoch promise -> acceptedEpoch = promise.epoch();
+            case Record.CurrentEpoch taken -> currentEpoch = taken.epoch();
+            case Record.Configured _ -> members = entry;
+            case Record.Truncated _ ->
                 positions.tailMap(ZabRecordCodec.number(entry), false).clear();
-            case REPLACED -> {
+            case Record.Replaced replaced -> {
                 positions.clear();
-                ((Record.Replaced) entry).transactions().forEach(each -> positions.put(each.zxid(), position));
+                replaced.transactions().forEach(each -> positions.put(each.zxid(), position));
             }
         }
     }

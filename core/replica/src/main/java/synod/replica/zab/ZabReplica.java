@@ -500,7 +500,7 @@ public final class ZabReplica implements Node {
         @Override
         public void persist(Record record) {
             storage.persist(record);
-            if (record.kind() == Record.Kind.REPLACED) {
+            if (record instanceof Record.Replaced) {
                 matching.onStateReplaced();
                 service.replaceState(
                         Objects.requireNonNull(received, "the leader has not sent its state"), now, wallMillis);

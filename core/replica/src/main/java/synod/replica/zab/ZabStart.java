@@ -245,7 +245,7 @@ public final class ZabStart implements DiskReader {
             } else if (!isHistory(entry)) {
                 selected.accept(placed);
             } else if (placed.position >= first) {
-                boolean isReplaced = entry.kind() == Record.Kind.REPLACED;
+                boolean isReplaced = entry instanceof Record.Replaced;
                 // An own snapshot can need transactions of this record. They are in its snapshot, or after it.
                 boolean isExpected = isReceived ? needsReplaced : placed.position == first;
                 if (isReplaced && !isExpected) {
@@ -283,9 +283,9 @@ public final class ZabStart implements DiskReader {
     }
 
     private static boolean isHistory(Record entry) {
-        return switch (entry.kind()) {
-            case APPENDED, TRUNCATED, REPLACED -> true;
-            case ACCEPTED_EPOCH, CURRENT_EPOCH, CONFIGURED -> false;
+        return switch (entry) {
+            case Record.Appended _, Record.Truncated _, Record.Replaced _ -> true;
+            case Record.AcceptedEpoch _, Record.CurrentEpoch _, Record.Configured _ -> false;
         };
     }
 

@@ -23,7 +23,7 @@ import synod.zab.ZabSettings;
  */
 final class ZabStorage {
     /**
-     * Kind of the record that confirms a snapshot from the leader. Its number is the position of the record of kind REPLACED, or 0
+     * Kind of the record that confirms a snapshot from the leader. Its number is the position of the {@link Record.Replaced}, or 0
      * for the snapshot with which a new folder begins.
      */
     static final int INSTALLED = 48;
@@ -108,7 +108,7 @@ final class ZabStorage {
             return;
         }
         journal.persist(entry);
-        if (entry.kind() == Record.Kind.REPLACED) {
+        if (entry instanceof Record.Replaced) {
             if (!isReceiving) {
                 throw new InvariantViolationException("the leader has not sent its state");
             }

@@ -65,19 +65,19 @@ final class ZabChecker {
 
     /** A server writes a record. */
     void onWritten(int node, ZabDisk disk, Record written) {
-        switch (written.kind()) {
-            case APPENDED -> requireProposed(node, ((Record.Appended) written).transaction());
-            case REPLACED ->
-                ((Record.Replaced) written).transactions().forEach(transaction -> requireProposed(node, transaction));
-            case TRUNCATED -> {
-                for (long removed : disk.after(((Record.Truncated) written).zxid())) {
+        switch (written) {
+            case Record.Appended appended -> requireProposed(node, appended.transaction());
+            case Record.Replaced replaced ->
+                replaced.transactions().forEach(transaction -> requireProposed(node, transaction));
+            case Record.Truncated truncated -> {
+                for (long removed : disk.after(truncated.zxid())) {
                     if (isDelivered(removed)) {
                         requireQuorum(ZabRule.COMMITTED_NOT_TRUNCATED, removed, disk);
                     }
                 }
             }
-            case CONFIGURED -> onActivated(((Record.Configured) written).active());
-            case ACCEPTED_EPOCH, CURRENT_EPOCH -> {}
+            case Record.Configured configured -> onActivated(configured.active());
+            case Record.AcceptedEpoch _, Record.CurrentEpoch _ -> {}
         }
     }
 

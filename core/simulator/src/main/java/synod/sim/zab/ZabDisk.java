@@ -48,17 +48,17 @@ final class ZabDisk {
     }
 
     private void read(Record written, @Nullable ReplicaState snapshot) {
-        switch (written.kind()) {
-            case ACCEPTED_EPOCH -> acceptedEpoch = ((Record.AcceptedEpoch) written).epoch();
-            case CURRENT_EPOCH -> currentEpoch = ((Record.CurrentEpoch) written).epoch();
-            case CONFIGURED -> {}
-            case APPENDED -> add(((Record.Appended) written).transaction());
-            case TRUNCATED ->
-                history.tailMap(((Record.Truncated) written).zxid(), false).clear();
-            case REPLACED -> {
+        switch (written) {
+            case Record.AcceptedEpoch promise -> acceptedEpoch = promise.epoch();
+            case Record.CurrentEpoch taken -> currentEpoch = taken.epoch();
+            case Record.Configured _ -> {}
+            case Record.Appended appended -> add(appended.transaction());
+            case Record.Truncated truncated ->
+                history.tailMap(truncated.zxid(), false).clear();
+            case Record.Replaced replaced -> {
                 history.clear();
                 snapshotZxid = snapshot == null ? 0 : snapshot.zxid();
-                ((Record.Replaced) written).transactions().forEach(this::add);
+                replaced.transactions().forEach(this::add);
             }
         }
     }

@@ -272,7 +272,7 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
             shared.checker.onProposed(appended.transaction());
         }
         shared.checker.onWritten(number, disk, written);
-        boolean isReplaced = written.kind() == Record.Kind.REPLACED;
+        boolean isReplaced = written instanceof Record.Replaced;
         disk.write(written, isReplaced ? received : null);
         if (isReplaced) {
             state = received;

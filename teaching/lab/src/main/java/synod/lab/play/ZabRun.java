@@ -201,24 +201,19 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
     @Override
     void stored(int node, List<Record> records) {
         for (Record entry : records) {
-            switch (entry.kind()) {
-                case ACCEPTED_EPOCH -> remark(node, "promises " + ((Record.AcceptedEpoch) entry).epoch());
-                case APPENDED ->
-                    remark(
-                            node,
-                            "logs "
-                                    + Zxid.text(((Record.Appended) entry)
-                                            .transaction()
-                                            .zxid()));
-                case TRUNCATED -> remark(node, "truncates to " + Zxid.text(((Record.Truncated) entry).zxid()));
-                case REPLACED -> {
+            switch (entry) {
+                case Record.AcceptedEpoch promise -> remark(node, "promises " + promise.epoch());
+                case Record.Appended appended ->
+                    remark(node, "logs " + Zxid.text(appended.transaction().zxid()));
+                case Record.Truncated truncated -> remark(node, "truncates to " + Zxid.text(truncated.zxid()));
+                case Record.Replaced _ -> {
                     Server server = servers.get(node);
                     server.snapshot = sync(node).state();
                     server.applied.clear();
                     server.applied.addAll(server.snapshot);
                     remark(node, "stores snapshot");
                 }
-                case CURRENT_EPOCH, CONFIGURED -> {
+                case Record.CurrentEpoch _, Record.Configured _ -> {
                     // The picture shows only their fsync.
                 }
             }

@@ -44,35 +44,35 @@ public final class ZabRecordCodec {
 
     /** Returns the number of a kind of records. */
     public static int kind(Record entry) {
-        return switch (entry.kind()) {
-            case ACCEPTED_EPOCH -> ACCEPTED_EPOCH;
-            case CURRENT_EPOCH -> CURRENT_EPOCH;
-            case APPENDED -> APPENDED;
-            case TRUNCATED -> TRUNCATED;
-            case REPLACED -> REPLACED;
-            case CONFIGURED -> CONFIGURED;
+        return switch (entry) {
+            case Record.Appended _ -> APPENDED;
+            case Record.AcceptedEpoch _ -> ACCEPTED_EPOCH;
+            case Record.CurrentEpoch _ -> CURRENT_EPOCH;
+            case Record.Truncated _ -> TRUNCATED;
+            case Record.Replaced _ -> REPLACED;
+            case Record.Configured _ -> CONFIGURED;
         };
     }
 
     /** Returns the epoch or the zxid of a record. */
     public static long number(Record entry) {
-        return switch (entry.kind()) {
-            case ACCEPTED_EPOCH -> ((Record.AcceptedEpoch) entry).epoch();
-            case CURRENT_EPOCH -> ((Record.CurrentEpoch) entry).epoch();
-            case APPENDED -> ((Record.Appended) entry).transaction().zxid();
-            case TRUNCATED -> ((Record.Truncated) entry).zxid();
-            case REPLACED -> ((Record.Replaced) entry).snapshotZxid();
-            case CONFIGURED -> ((Record.Configured) entry).active().version();
+        return switch (entry) {
+            case Record.Appended appended -> appended.transaction().zxid();
+            case Record.AcceptedEpoch promise -> promise.epoch();
+            case Record.CurrentEpoch taken -> taken.epoch();
+            case Record.Truncated truncated -> truncated.zxid();
+            case Record.Replaced replaced -> replaced.snapshotZxid();
+            case Record.Configured configured -> configured.active().version();
         };
     }
 
     /** Returns the rest of a record. */
     public static Bytes body(Record entry) {
-        return switch (entry.kind()) {
-            case APPENDED -> ((Record.Appended) entry).transaction().data();
-            case REPLACED -> {
+        return switch (entry) {
+            case Record.Appended appended -> appended.transaction().data();
+            case Record.Replaced replaced -> {
                 ByteWriter out = new ByteWriter(64);
-                List<Transaction> transactions = ((Record.Replaced) entry).transactions();
+                List<Transaction> transactions = replaced.transactions();
                 out.writeInt(transactions.size());
                 for (Transaction transaction : transactions) {
                     out.writeLong(transaction.zxid());
@@ -80,13 +80,13 @@ public final class ZabRecordCodec {
                 }
                 yield out.toBytes();
             }
-            case CONFIGURED -> {
+            case Record.Configured configured -> {
                 ByteWriter out = new ByteWriter(256);
-                out.writeSized(MembersText.encode(((Record.Configured) entry).active()));
-                out.writeSized(MembersText.encode(((Record.Configured) entry).announced()));
+                out.writeSized(MembersText.encode(configured.active()));
+                out.writeSized(MembersText.encode(configured.announced()));
                 yield out.toBytes();
             }
-            case ACCEPTED_EPOCH, CURRENT_EPOCH, TRUNCATED -> Bytes.EMPTY;
+            case Record.AcceptedEpoch _, Record.CurrentEpoch _, Record.Truncated _ -> Bytes.EMPTY;
         };
     }
 
