@@ -7,27 +7,8 @@ import synod.kernel.Note;
 
 /** Report of a server to its host. */
 public sealed interface ZabNote extends Note {
-    /** Returns the kind of this note. */
-    Kind kind();
-
-    /** Kinds of notes. A switch over them has no {@code default}: a new kind then breaks the build. */
-    enum Kind {
-        ELECTED,
-        ESTABLISHED,
-        IN_SYNC,
-        LOOKING_AGAIN,
-        PROPOSAL_DROPPED,
-        PEER_ERROR,
-        MEMBERS_ACTIVATED
-    }
-
     /** An election has ended. */
     record Elected(NodeId leader) implements ZabNote {
-        @Override
-        public Kind kind() {
-            return Kind.ELECTED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.debug("the election chose server {}", leader.value());
@@ -37,11 +18,6 @@ public sealed interface ZabNote extends Note {
     /** This server now leads and takes proposals. */
     record Established(long epoch) implements ZabNote {
         @Override
-        public Kind kind() {
-            return Kind.ESTABLISHED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.info("elected as leader in epoch {}", epoch);
         }
@@ -49,11 +25,6 @@ public sealed interface ZabNote extends Note {
 
     /** This server has the history of its leader and may serve clients. */
     record InSync(long epoch) implements ZabNote {
-        @Override
-        public Kind kind() {
-            return Kind.IN_SYNC;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.info("in sync with the leader of epoch {}", epoch);
@@ -63,11 +34,6 @@ public sealed interface ZabNote extends Note {
     /** This server has left its leader, or no longer leads. A new election starts. */
     record LookingAgain(String reason) implements ZabNote {
         @Override
-        public Kind kind() {
-            return Kind.LOOKING_AGAIN;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.info("electing a leader: {}", reason);
         }
@@ -75,11 +41,6 @@ public sealed interface ZabNote extends Note {
 
     /** A transaction was not proposed. */
     record ProposalDropped(Bytes data) implements ZabNote {
-        @Override
-        public Kind kind() {
-            return Kind.PROPOSAL_DROPPED;
-        }
-
         @Override
         public LogLine logLine() {
             // The client's connection ends with the leadership.
@@ -89,11 +50,6 @@ public sealed interface ZabNote extends Note {
 
     /** Another server has violated a rule. The connection to it is closed. */
     record PeerError(NodeId peer, ZabRule rule, String details) implements ZabNote {
-        @Override
-        public Kind kind() {
-            return Kind.PEER_ERROR;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(
@@ -106,11 +62,6 @@ public sealed interface ZabNote extends Note {
 
     /** This server uses newer members from now on. */
     record MembersActivated(ZabMembers members) implements ZabNote {
-        @Override
-        public Kind kind() {
-            return Kind.MEMBERS_ACTIVATED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.info(

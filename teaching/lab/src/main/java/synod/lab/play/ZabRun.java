@@ -239,28 +239,26 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
         if (!(note instanceof ZabNote ofZab)) {
             return;
         }
-        switch (ofZab.kind()) {
-            case ELECTED ->
-                recorder.event(Kind.STATE, node, "elects " + name(((ZabNote.Elected) ofZab).leader()), "", Tone.PLAIN);
-            case ESTABLISHED -> established(node, ((ZabNote.Established) ofZab).epoch());
-            case IN_SYNC -> {
-                long epoch = ((ZabNote.InSync) ofZab).epoch();
+        switch (ofZab) {
+            case ZabNote.Elected elected ->
+                recorder.event(Kind.STATE, node, "elects " + name(elected.leader()), "", Tone.PLAIN);
+            case ZabNote.Established established -> established(node, established.epoch());
+            case ZabNote.InSync inSync -> {
+                long epoch = inSync.epoch();
                 servers.get(node).synced = sync(node).kind();
                 recorder.event(Kind.STATE, node, "follows " + name(core(node).leader()), "epoch " + epoch, tone(epoch));
             }
-            case LOOKING_AGAIN -> {
-                String reason = named(((ZabNote.LookingAgain) ofZab).reason());
+            case ZabNote.LookingAgain looking -> {
+                String reason = named(looking.reason());
                 recorder.event(Kind.STATE, node, "has no leader", reason, Tone.PLAIN);
             }
-            case PROPOSAL_DROPPED -> {
+            case ZabNote.ProposalDropped dropped -> {
                 NodeId leader = isFollowing(node) ? core(node).leader() : null;
-                forward(node, leader, ((ZabNote.ProposalDropped) ofZab).data(), Event.Propose::new);
+                forward(node, leader, dropped.data(), Event.Propose::new);
             }
-            case PEER_ERROR -> {
-                ZabNote.PeerError error = (ZabNote.PeerError) ofZab;
+            case ZabNote.PeerError error ->
                 broken(error.rule().id(), name(error.peer()) + " sends " + named(error.details()));
-            }
-            case MEMBERS_ACTIVATED -> {
+            case ZabNote.MembersActivated _ -> {
                 // The members are fixed.
             }
         }
