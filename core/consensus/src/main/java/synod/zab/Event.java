@@ -2,41 +2,16 @@ package synod.zab;
 
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.Effects;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 
 /** Input of a server. */
 public sealed interface Event {
-    /** Calls the method of {@code handler} for this kind of event. */
-    void handle(Handler handler, long now, Effects<Message, Record, Transaction> out);
-
-    /** One method per kind of event. */
-    interface Handler {
-        void onReceived(long now, Received event, Effects<Message, Record, Transaction> out);
-
-        void onTick(long now, Tick event, Effects<Message, Record, Transaction> out);
-
-        void onPropose(long now, Propose event, Effects<Message, Record, Transaction> out);
-
-        void onSnapshotSaved(long now, SnapshotSaved event, Effects<Message, Record, Transaction> out);
-    }
-
     /** A message arrived. Messages that this server sent to itself arrive in the same way. */
-    record Received(NodeId from, Message message) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Transaction> out) {
-            handler.onReceived(now, this, out);
-        }
-    }
+    record Received(NodeId from, Message message) implements Event {}
 
     /** Time has passed. A tick is due at {@link Zab#deadline()}; an earlier or additional one does no harm. */
-    record Tick() implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Transaction> out) {
-            handler.onTick(now, this, out);
-        }
-    }
+    record Tick() implements Event {}
 
     /**
      * Proposes a transaction. Only an established leader with room in its window accepts it. Otherwise the transaction
@@ -50,18 +25,8 @@ public sealed interface Event {
         public Propose(Bytes data) {
             this(data, null);
         }
-
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Transaction> out) {
-            handler.onPropose(now, this, out);
-        }
     }
 
     /** A snapshot is durable on this server. A restart needs no transactions up to this one. */
-    record SnapshotSaved(long zxid) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Transaction> out) {
-            handler.onSnapshotSaved(now, this, out);
-        }
-    }
+    record SnapshotSaved(long zxid) implements Event {}
 }

@@ -1,7 +1,6 @@
 package synod.zab;
 
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Effects;
 import synod.kernel.NodeId;
 
 /**
@@ -12,66 +11,11 @@ public sealed interface Message {
     /** Number of the connection of messages that a server sends to itself, and of notifications. */
     long NO_CONNECTION = 0;
 
-    /** Returns the kind of this message. */
-    Kind kind();
-
     /** Returns the number that the learner gave to the connection. A new connection has a new number. */
     long connection();
 
-    /** Calls the method of {@code handler} for this kind of message. */
-    void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out);
-
-    /** Kinds of messages. A switch over them has no {@code default}: a new kind then breaks the build. */
-    enum Kind {
-        NOTIFICATION,
-        LEARNER_INFO,
-        LEADER_INFO,
-        EPOCH_ACK,
-        DIFF,
-        TRUNC,
-        SNAP,
-        PROPOSAL,
-        COMMIT,
-        INFORM,
-        NEW_LEADER,
-        UP_TO_DATE,
-        ACK,
-        PING,
-        CLOSED
-    }
-
-    /** One method per kind of message. */
-    interface Handler {
-        void onNotification(long now, NodeId from, Notification message, Effects<Message, Record, Transaction> out);
-
-        void onLearnerInfo(long now, NodeId from, LearnerInfo message, Effects<Message, Record, Transaction> out);
-
-        void onLeaderInfo(long now, NodeId from, LeaderInfo message, Effects<Message, Record, Transaction> out);
-
-        void onEpochAck(long now, NodeId from, EpochAck message, Effects<Message, Record, Transaction> out);
-
-        void onDiff(long now, NodeId from, Diff message, Effects<Message, Record, Transaction> out);
-
-        void onTrunc(long now, NodeId from, Trunc message, Effects<Message, Record, Transaction> out);
-
-        void onSnap(long now, NodeId from, Snap message, Effects<Message, Record, Transaction> out);
-
-        void onProposal(long now, NodeId from, Proposal message, Effects<Message, Record, Transaction> out);
-
-        void onCommit(long now, NodeId from, Commit message, Effects<Message, Record, Transaction> out);
-
-        void onInform(long now, NodeId from, Inform message, Effects<Message, Record, Transaction> out);
-
-        void onNewLeader(long now, NodeId from, NewLeader message, Effects<Message, Record, Transaction> out);
-
-        void onUpToDate(long now, NodeId from, UpToDate message, Effects<Message, Record, Transaction> out);
-
-        void onAck(long now, NodeId from, Ack message, Effects<Message, Record, Transaction> out);
-
-        void onPing(long now, NodeId from, Ping message, Effects<Message, Record, Transaction> out);
-
-        void onClosed(long now, NodeId from, Closed message, Effects<Message, Record, Transaction> out);
-    }
+    /** A message that only a leader sends, and only to a learner. */
+    sealed interface FromLeader extends Message {}
 
     /**
      * Tells another server the state and the vote of the sender. It belongs to no connection, and may be lost.
@@ -91,16 +35,6 @@ public sealed interface Message {
         public long connection() {
             return NO_CONNECTION;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.NOTIFICATION;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onNotification(now, from, this, out);
-        }
     }
 
     /**
@@ -116,16 +50,6 @@ public sealed interface Message {
         public LearnerInfo(long connection, long acceptedEpoch, boolean isObserver) {
             this(connection, acceptedEpoch, isObserver, 0);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.LEARNER_INFO;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onLearnerInfo(now, from, this, out);
-        }
     }
 
     /**
@@ -133,17 +57,7 @@ public sealed interface Message {
      *
      * @param epoch epoch of the leader
      */
-    record LeaderInfo(long connection, long epoch) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.LEADER_INFO;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onLeaderInfo(now, from, this, out);
-        }
-    }
+    record LeaderInfo(long connection, long epoch) implements FromLeader {}
 
     /**
      * Promises the epoch of the leader (ACKEPOCH).
@@ -154,16 +68,6 @@ public sealed interface Message {
     record EpochAck(long connection, long currentEpoch, long zxid) implements Message {
         /** Instead of an epoch: the learner had promised this epoch before, so the leader must not count the answer. */
         public static final long ALREADY_PROMISED = -1;
-
-        @Override
-        public Kind kind() {
-            return Kind.EPOCH_ACK;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onEpochAck(now, from, this, out);
-        }
     }
 
     /**
@@ -171,68 +75,28 @@ public sealed interface Message {
      *
      * @param zxid last committed transaction of the leader, for information only
      */
-    record Diff(long connection, long zxid) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.DIFF;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onDiff(now, from, this, out);
-        }
-    }
+    record Diff(long connection, long zxid) implements FromLeader {}
 
     /**
      * Starts a synchronization in which the learner first removes the end of its history (TRUNC).
      *
      * @param zxid last transaction to keep
      */
-    record Trunc(long connection, long zxid) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.TRUNC;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onTrunc(now, from, this, out);
-        }
-    }
+    record Trunc(long connection, long zxid) implements FromLeader {}
 
     /**
      * Starts a synchronization with a snapshot (SNAP). When the leader sends this message, its host adds the state after all delivered transactions.
      *
      * @param zxid last transaction in the snapshot
      */
-    record Snap(long connection, long zxid) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.SNAP;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onSnap(now, from, this, out);
-        }
-    }
+    record Snap(long connection, long zxid) implements FromLeader {}
 
     /**
      * Proposes a transaction (PROPOSAL).
      *
      * @param transaction the next transaction after the previous proposal
      */
-    record Proposal(long connection, Transaction transaction) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.PROPOSAL;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onProposal(now, from, this, out);
-        }
-    }
+    record Proposal(long connection, Transaction transaction) implements FromLeader {}
 
     /**
      * Commits the oldest open proposal (COMMIT).
@@ -240,20 +104,10 @@ public sealed interface Message {
      * @param zxid id of that proposal
      * @param nextLeader leader of the new members (COMMITANDACTIVATE); null if the members stay
      */
-    record Commit(long connection, long zxid, @Nullable NodeId nextLeader) implements Message {
+    record Commit(long connection, long zxid, @Nullable NodeId nextLeader) implements FromLeader {
         /** Commits a proposal that keeps the members. */
         public Commit(long connection, long zxid) {
             this(connection, zxid, null);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.COMMIT;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onCommit(now, from, this, out);
         }
     }
 
@@ -266,20 +120,10 @@ public sealed interface Message {
     record Inform(
             long connection,
             Transaction transaction,
-            @Nullable NodeId nextLeader) implements Message {
+            @Nullable NodeId nextLeader) implements FromLeader {
         /** Sends a transaction that keeps the members. */
         public Inform(long connection, Transaction transaction) {
             this(connection, transaction, null);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.INFORM;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onInform(now, from, this, out);
         }
     }
 
@@ -289,84 +133,34 @@ public sealed interface Message {
      * @param epoch epoch of the leader
      * @param members newest members of the leader; null if they cannot change
      */
-    record NewLeader(long connection, long epoch, @Nullable ZabMembers members) implements Message {
+    record NewLeader(long connection, long epoch, @Nullable ZabMembers members) implements FromLeader {
         /** Creates the message of an ensemble with fixed members. */
         public NewLeader(long connection, long epoch) {
             this(connection, epoch, null);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.NEW_LEADER;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onNewLeader(now, from, this, out);
         }
     }
 
     /**
      * Allows the learner to serve clients (UPTODATE).
      */
-    record UpToDate(long connection) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.UP_TO_DATE;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onUpToDate(now, from, this, out);
-        }
-    }
+    record UpToDate(long connection) implements FromLeader {}
 
     /**
      * Confirms that a transaction and all earlier ones of the epoch are durable (ACK).
      *
      * @param zxid id of the transaction, or {@code (epoch, 0)} for the initial history
      */
-    record Ack(long connection, long zxid) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.ACK;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onAck(now, from, this, out);
-        }
-    }
+    record Ack(long connection, long zxid) implements Message {}
 
     /**
      * Shows that the leader works. The learner sends the message back (PING).
      *
      * @param zxid last proposal of the leader
      */
-    record Ping(long connection, long zxid) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.PING;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onPing(now, from, this, out);
-        }
-    }
+    record Ping(long connection, long zxid) implements Message {}
 
     /**
      * The connection has ended. A core sends this message to close a connection. The host also delivers it when a connection breaks.
      */
-    record Closed(long connection) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.CLOSED;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Transaction> out) {
-            handler.onClosed(now, from, this, out);
-        }
-    }
+    record Closed(long connection) implements Message {}
 }

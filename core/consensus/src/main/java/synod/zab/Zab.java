@@ -13,7 +13,7 @@ import synod.kernel.NodeId;
  * Server of an ensemble that uses ZAB, the protocol of Apache ZooKeeper. It elects a leader and then leads, follows or
  * observes. The package description explains the protocol.
  */
-public final class Zab implements Core<Event, Message, Record, Transaction>, Event.Handler, Message.Handler {
+public final class Zab implements Core<Event, Message, Record, Transaction> {
     private final NodeId self;
     private final MemberVersions members;
     private final ZabSettings settings;
@@ -227,7 +227,12 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
             isStarted = true;
             election.start(now, history.last(), epochs.current(), out);
         }
-        event.handle(this, now, out);
+        switch (event) {
+            case Event.Received received -> onMessage(now, received.from(), received.message(), out);
+            case Event.Propose propose -> onPropose(now, propose, out);
+            case Event.Tick _ -> onTick(now, out);
+            case Event.SnapshotSaved saved -> history.forget(saved.zxid(), settings.retainedTransactions());
+        }
         changeRole(now, out);
     }
 
@@ -242,13 +247,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         return learner != null ? learner.deadline() : election.deadline();
     }
 
-    @Override
-    public void onReceived(long now, Event.Received event, Effects<Message, Record, Transaction> out) {
-        event.message().handle(this, now, event.from(), out);
-    }
-
-    @Override
-    public void onTick(long now, Event.Tick event, Effects<Message, Record, Transaction> out) {
+    private void onTick(long now, Effects<Message, Record, Transaction> out) {
         if (leader != null) {
             leader.onTick(now, out);
         } else if (learner != null) {
@@ -258,18 +257,12 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         }
     }
 
-    @Override
-    public void onPropose(long now, Event.Propose event, Effects<Message, Record, Transaction> out) {
+    private void onPropose(long now, Event.Propose event, Effects<Message, Record, Transaction> out) {
         if (leader != null) {
             leader.onPropose(now, event.data(), event.members(), out);
         } else {
             out.note(new ZabNote.ProposalDropped(event.data()));
         }
-    }
-
-    @Override
-    public void onSnapshotSaved(long now, Event.SnapshotSaved event, Effects<Message, Record, Transaction> out) {
-        history.forget(event.zxid(), settings.retainedTransactions());
     }
 
     /** Starts the role that the election has decided, or a new election if a role has ended. */
@@ -330,8 +323,56 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
 
     // Messages.
 
-    @Override
-    public void onNotification(
+    private void onMessage(long now, NodeId from, Message message, Effects<Message, Record, Transaction> out) {
+        switch (message) {
+            case Message.Ack ack -> {
+                if (leader != null) {
+                    leader.onAck(now, from, ack, out);
+                }
+            }
+            case Message.FromLeader order -> {
+                if (learner != null && learner.isCurrent(from, order)) {
+                    onLeaderMessage(now, learner, from, order, out);
+                }
+            }
+            case Message.Ping ping -> onPing(now, from, ping, out);
+            case Message.Notification vote -> onNotification(now, from, vote, out);
+            case Message.LearnerInfo info -> onLearnerInfo(now, from, info, out);
+            case Message.EpochAck ack -> {
+                if (leader != null) {
+                    leader.onEpochAck(now, from, ack, out);
+                }
+            }
+            case Message.Closed closed -> onClosed(now, from, closed);
+        }
+    }
+
+    private void onLeaderMessage(
+            long now,
+            Learner learning,
+            NodeId from,
+            Message.FromLeader message,
+            Effects<Message, Record, Transaction> out) {
+        switch (message) {
+            case Message.Proposal proposal -> learning.onProposal(now, proposal.transaction(), out);
+            case Message.Commit commit -> learning.onCommit(now, commit.zxid(), commit.nextLeader(), out);
+            case Message.Inform inform -> {
+                learning.onProposal(now, inform.transaction(), out);
+                // A faulty proposal ends the connection.
+                if (learning.isCurrent(from, inform)) {
+                    learning.onCommit(now, inform.transaction().zxid(), inform.nextLeader(), out);
+                }
+            }
+            case Message.LeaderInfo info -> learning.onLeaderInfo(now, info, out);
+            case Message.Diff diff -> learning.onSync(now, SyncPlan.Mode.DIFF, diff.zxid(), out);
+            case Message.Trunc trunc -> learning.onSync(now, SyncPlan.Mode.TRUNC, trunc.zxid(), out);
+            case Message.Snap snap -> learning.onSync(now, SyncPlan.Mode.SNAP, snap.zxid(), out);
+            case Message.NewLeader end -> learning.onNewLeader(now, end, out);
+            case Message.UpToDate _ -> acceptHistory(now, learning, out);
+        }
+    }
+
+    private void onNotification(
             long now, NodeId from, Message.Notification message, Effects<Message, Record, Transaction> out) {
         if (isWithdrawn) {
             return;
@@ -350,96 +391,13 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         election.onNotification(now, from, message, out);
     }
 
-    @Override
-    public void onLearnerInfo(
+    private void onLearnerInfo(
             long now, NodeId from, Message.LearnerInfo message, Effects<Message, Record, Transaction> out) {
         if (leader != null) {
             leader.onLearnerInfo(now, from, message, out);
         } else {
             // A refusal promises nothing.
             out.sendAhead(from, new Message.Closed(message.connection()));
-        }
-    }
-
-    @Override
-    public void onEpochAck(long now, NodeId from, Message.EpochAck message, Effects<Message, Record, Transaction> out) {
-        if (leader != null) {
-            leader.onEpochAck(now, from, message, out);
-        }
-    }
-
-    @Override
-    public void onAck(long now, NodeId from, Message.Ack message, Effects<Message, Record, Transaction> out) {
-        if (leader != null) {
-            leader.onAck(now, from, message, out);
-        }
-    }
-
-    @Override
-    public void onLeaderInfo(
-            long now, NodeId from, Message.LeaderInfo message, Effects<Message, Record, Transaction> out) {
-        if (learner != null && learner.isCurrent(from, message)) {
-            learner.onLeaderInfo(now, message, out);
-        }
-    }
-
-    @Override
-    public void onDiff(long now, NodeId from, Message.Diff message, Effects<Message, Record, Transaction> out) {
-        if (learner != null && learner.isCurrent(from, message)) {
-            learner.onSync(now, SyncPlan.Mode.DIFF, message.zxid(), out);
-        }
-    }
-
-    @Override
-    public void onTrunc(long now, NodeId from, Message.Trunc message, Effects<Message, Record, Transaction> out) {
-        if (learner != null && learner.isCurrent(from, message)) {
-            learner.onSync(now, SyncPlan.Mode.TRUNC, message.zxid(), out);
-        }
-    }
-
-    @Override
-    public void onSnap(long now, NodeId from, Message.Snap message, Effects<Message, Record, Transaction> out) {
-        if (learner != null && learner.isCurrent(from, message)) {
-            learner.onSync(now, SyncPlan.Mode.SNAP, message.zxid(), out);
-        }
-    }
-
-    @Override
-    public void onNewLeader(
-            long now, NodeId from, Message.NewLeader message, Effects<Message, Record, Transaction> out) {
-        if (learner != null && learner.isCurrent(from, message)) {
-            learner.onNewLeader(now, message, out);
-        }
-    }
-
-    @Override
-    public void onProposal(long now, NodeId from, Message.Proposal message, Effects<Message, Record, Transaction> out) {
-        if (learner != null && learner.isCurrent(from, message)) {
-            learner.onProposal(now, message.transaction(), out);
-        }
-    }
-
-    @Override
-    public void onCommit(long now, NodeId from, Message.Commit message, Effects<Message, Record, Transaction> out) {
-        if (learner != null && learner.isCurrent(from, message)) {
-            learner.onCommit(now, message.zxid(), message.nextLeader(), out);
-        }
-    }
-
-    @Override
-    public void onInform(long now, NodeId from, Message.Inform message, Effects<Message, Record, Transaction> out) {
-        if (learner != null && learner.isCurrent(from, message)) {
-            learner.onProposal(now, message.transaction(), out);
-        }
-        if (learner != null && learner.isCurrent(from, message)) {
-            learner.onCommit(now, message.transaction().zxid(), message.nextLeader(), out);
-        }
-    }
-
-    @Override
-    public void onUpToDate(long now, NodeId from, Message.UpToDate message, Effects<Message, Record, Transaction> out) {
-        if (learner != null && learner.isCurrent(from, message)) {
-            acceptHistory(now, learner, out);
         }
     }
 
@@ -451,8 +409,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         }
     }
 
-    @Override
-    public void onPing(long now, NodeId from, Message.Ping message, Effects<Message, Record, Transaction> out) {
+    private void onPing(long now, NodeId from, Message.Ping message, Effects<Message, Record, Transaction> out) {
         if (leader != null) {
             leader.onPing(now, from, message);
         } else if (learner != null && learner.isCurrent(from, message)) {
@@ -460,8 +417,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         }
     }
 
-    @Override
-    public void onClosed(long now, NodeId from, Message.Closed message, Effects<Message, Record, Transaction> out) {
+    private void onClosed(long now, NodeId from, Message.Closed message) {
         if (leader != null) {
             leader.onClosed(from, message.connection());
         } else if (learner != null && learner.isCurrent(from, message)) {

@@ -33,10 +33,16 @@ final class DecodedTransactions {
      * @throws MalformedBytesException if it cannot be decoded
      */
     void onMessage(Message message) throws MalformedBytesException {
-        Transaction transaction = switch (message.kind()) {
-            case PROPOSAL -> ((Message.Proposal) message).transaction();
-            case INFORM -> ((Message.Inform) message).transaction();
-            default -> null;
+        Transaction transaction = switch (message) {
+            case Message.Proposal proposal -> proposal.transaction();
+            case Message.Inform inform -> inform.transaction();
+            case Message.FromLeader _,
+                    Message.Ping _,
+                    Message.Ack _,
+                    Message.Notification _,
+                    Message.LearnerInfo _,
+                    Message.EpochAck _,
+                    Message.Closed _ -> null;
         };
         if (transaction != null && ZabTransactions.switchIn(transaction) == null) {
             OrderedTransaction content = TransactionCodec.decode(transaction.data());

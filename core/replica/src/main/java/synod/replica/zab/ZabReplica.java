@@ -266,7 +266,7 @@ public final class ZabReplica implements Node {
 
         @Override
         public void onMessage(NodeId from, Message message) {
-            if (message.kind() == Message.Kind.LEARNER_INFO) {
+            if (message instanceof Message.LearnerInfo) {
                 // The learner has given up its earlier connections.
                 learners.matching(from::equals).stream()
                         .filter(other -> other != message.connection())
@@ -391,7 +391,7 @@ public final class ZabReplica implements Node {
                         ports.proposalMeter().onReceived(zxid, decoded.timeMillis(zxid));
                     }
                     pass(message, current);
-                    if (message.kind() == Message.Kind.SNAP && stream == current) {
+                    if (message instanceof Message.Snap && stream == current) {
                         storage.beginReceiving(packet.zxid(), matching.offered());
                     }
                 }
@@ -524,9 +524,8 @@ public final class ZabReplica implements Node {
                 toLearner(message);
                 return;
             }
-            switch (message.kind()) {
-                case NOTIFICATION -> {
-                    Message.Notification vote = (Message.Notification) message;
+            switch (message) {
+                case Message.Notification vote -> {
                     if (core.lastLogged() == 0 && core.epoch() == 0) {
                         // The voters of a new ensemble take this vote as proof that the empty history is durable.
                         storage.send(() -> sendVote(to, vote));
@@ -534,7 +533,7 @@ public final class ZabReplica implements Node {
                         sendVote(to, vote);
                     }
                 }
-                case LEARNER_INFO -> {
+                case Message.LearnerInfo _ -> {
                     storage.endReceiving();
                     stream = new LeaderStream(message.connection(), settings.maxBytes(), new FromLeader(to));
                     decoded.clear();
@@ -542,14 +541,14 @@ public final class ZabReplica implements Node {
                     ports.connect(to, message.connection());
                     toLeader(codec.encode(message, false));
                 }
-                case CLOSED -> {
+                case Message.Closed _ -> {
                     if (isToLeader(message)) {
                         stream = null;
                         storage.endReceiving();
                     }
                     ports.disconnect(message.connection());
                 }
-                default -> {
+                case Message.Ack _, Message.Ping _, Message.EpochAck _, Message.FromLeader _ -> {
                     // The connection of a message that has waited for the disk can have ended.
                     if (isToLeader(message)) {
                         toLeader(codec.encode(message, false));
@@ -598,13 +597,13 @@ public final class ZabReplica implements Node {
 
     private void toLearner(Message message) {
         long connection = message.connection();
-        if (message.kind() == Message.Kind.CLOSED) {
+        if (message instanceof Message.Closed) {
             forgetLearner(connection);
             ports.disconnect(connection);
             return;
         }
         LearnerOutbox outbox = Objects.requireNonNull(learners.outbox(connection));
-        if (message.kind() == Message.Kind.PING && outbox.isFull()) {
+        if (message instanceof Message.Ping && outbox.isFull()) {
             // The waiting packets show the learner that this server works.
             return;
         }
@@ -623,11 +622,11 @@ public final class ZabReplica implements Node {
         QuorumPacket packet = codec.encode(message, true);
         boolean hasLineage = HistoryMatching.beginsSync(message) && !learners.isApache(connection);
         outbox.add(now, hasLineage ? matching.withLineage(packet) : packet);
-        if (message.kind() == Message.Kind.SNAP) {
+        if (message instanceof Message.Snap) {
             FuzzySnapshot.requireAcls(tree());
             outbox.add(
                     new SnapshotStreamWriter(sessions(), tree(), false), SnapshotStreamWriter.approximateBytes(tree()));
-        } else if (message.kind() == Message.Kind.NEW_LEADER) {
+        } else if (message instanceof Message.NewLeader) {
             outbox.endInitialHistory(now);
         }
     }

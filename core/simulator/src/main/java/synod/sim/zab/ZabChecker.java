@@ -107,10 +107,10 @@ final class ZabChecker {
 
     /** A message leaves its sender. */
     void onSent(int node, ZabDisk disk, Message message) {
-        if (message.kind() != Message.Kind.ACK) {
+        if (!(message instanceof Message.Ack ack)) {
             return;
         }
-        long zxid = ((Message.Ack) message).zxid();
+        long zxid = ack.zxid();
         long epoch = Zxid.epoch(zxid);
         if (disk.acceptedEpoch() < epoch) {
             throw ZabRule.EPOCHS_GROW.broken("n" + node + " answers in epoch " + epoch + " before its promise");

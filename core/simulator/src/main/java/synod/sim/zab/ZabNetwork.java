@@ -44,7 +44,7 @@ final class ZabNetwork {
     }
 
     void send(int from, int to, Message message, @Nullable ReplicaState state) {
-        if (message.kind() == Message.Kind.LEARNER_INFO) {
+        if (message instanceof Message.LearnerInfo) {
             connections.put(message.connection(), new Ends(from, to));
         }
         int path = path(from, to);
@@ -58,7 +58,7 @@ final class ZabNetwork {
             if (isCut[path]) {
                 end(message.connection());
             } else if (message.connection() == Message.NO_CONNECTION || connections.containsKey(message.connection())) {
-                if (message.kind() == Message.Kind.CLOSED) {
+                if (message instanceof Message.Closed) {
                     connections.remove(message.connection());
                 }
                 receiver.receive(from, to, message, state);

@@ -302,7 +302,7 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
                 }
             });
         } else {
-            shared.network.send(number, to, message, message.kind() == Message.Kind.SNAP ? state : null);
+            shared.network.send(number, to, message, message instanceof Message.Snap ? state : null);
         }
     }
 

@@ -143,7 +143,7 @@ final class ZabPlantedBugTest {
                                 "which is only on the disks",
                                 "ZabReplica",
                                 "storage.send(() -> sendAhead(to, message));",
-                                "if (message.kind() == Message.Kind.ACK && core.isServing()) { sendAhead(to, message); }"
+                                "if (message instanceof Message.Ack && core.isServing()) { sendAhead(to, message); }"
                                         + " else { storage.send(() -> sendAhead(to, message)); }"))),
                 new BugList(
                         "zabState",

@@ -29,23 +29,21 @@ final class ZabMessageText {
 
     /** Returns the content of a message, without its name. */
     static String detail(Message message) {
-        return switch (message.kind()) {
-            case NOTIFICATION -> {
-                Message.Notification sent = (Message.Notification) message;
-                yield "n" + sent.vote().leader() + ":" + Zxid.text(sent.vote().zxid());
-            }
-            case LEARNER_INFO -> "promised " + ((Message.LearnerInfo) message).acceptedEpoch();
-            case LEADER_INFO -> String.valueOf(((Message.LeaderInfo) message).epoch());
-            case EPOCH_ACK -> Zxid.text(((Message.EpochAck) message).zxid());
-            case DIFF -> "up to " + Zxid.text(((Message.Diff) message).zxid());
-            case TRUNC -> "to " + Zxid.text(((Message.Trunc) message).zxid());
-            case SNAP -> "at " + Zxid.text(((Message.Snap) message).zxid());
-            case PROPOSAL -> text(((Message.Proposal) message).transaction());
-            case INFORM -> text(((Message.Inform) message).transaction());
-            case COMMIT -> Zxid.text(((Message.Commit) message).zxid());
-            case NEW_LEADER -> String.valueOf(((Message.NewLeader) message).epoch());
-            case ACK -> Zxid.text(((Message.Ack) message).zxid());
-            case UP_TO_DATE, PING, CLOSED -> "";
+        return switch (message) {
+            case Message.Notification sent ->
+                "n" + sent.vote().leader() + ":" + Zxid.text(sent.vote().zxid());
+            case Message.LearnerInfo info -> "promised " + info.acceptedEpoch();
+            case Message.LeaderInfo info -> String.valueOf(info.epoch());
+            case Message.EpochAck ack -> Zxid.text(ack.zxid());
+            case Message.Diff diff -> "up to " + Zxid.text(diff.zxid());
+            case Message.Trunc trunc -> "to " + Zxid.text(trunc.zxid());
+            case Message.Snap snap -> "at " + Zxid.text(snap.zxid());
+            case Message.Proposal proposal -> text(proposal.transaction());
+            case Message.Inform inform -> text(inform.transaction());
+            case Message.Commit commit -> Zxid.text(commit.zxid());
+            case Message.NewLeader end -> String.valueOf(end.epoch());
+            case Message.Ack ack -> Zxid.text(ack.zxid());
+            case Message.UpToDate _, Message.Ping _, Message.Closed _ -> "";
         };
     }
 

@@ -137,7 +137,7 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
         return new Words(
                 ZabMessageText.detail(message),
                 epoch == null ? Tone.PLAIN : tone(epoch),
-                message.kind() != Message.Kind.PING);
+                !(message instanceof Message.Ping));
     }
 
     private Tone tone(long epoch) {

@@ -56,49 +56,42 @@ public final class QuorumMessageCodec {
      * @throws IllegalArgumentException for a notification, which belongs to an election, and for the end of a connection
      */
     public QuorumPacket encode(Message message, boolean isLeader) {
-        return switch (message.kind()) {
-            case LEARNER_INFO -> {
-                Message.LearnerInfo info = (Message.LearnerInfo) message;
-                int type = info.isObserver() ? OBSERVER_INFO : FOLLOWER_INFO;
-                yield new QuorumPacket(type, Zxid.of(info.acceptedEpoch(), 0), learnerInfo(info.membersVersion()));
+        return switch (message) {
+            case Message.Proposal proposal -> transaction(PROPOSAL, proposal.transaction());
+            case Message.Ack ack -> new QuorumPacket(ACK, ack.zxid(), null);
+            case Message.Commit commit -> {
+                NodeId next = commit.nextLeader();
+                yield next == null
+                        ? new QuorumPacket(COMMIT, commit.zxid(), null)
+                        : new QuorumPacket(COMMIT_AND_ACTIVATE, commit.zxid(), withLeader(next, Bytes.EMPTY));
             }
-            case LEADER_INFO ->
-                new QuorumPacket(
-                        LEADER_INFO, Zxid.of(((Message.LeaderInfo) message).epoch(), 0), number(PROTOCOL_VERSION));
-            case EPOCH_ACK -> {
-                Message.EpochAck ack = (Message.EpochAck) message;
-                yield new QuorumPacket(ACK_EPOCH, ack.zxid(), number((int) ack.currentEpoch()));
-            }
-            case DIFF -> new QuorumPacket(DIFF, ((Message.Diff) message).zxid(), null);
-            case TRUNC -> new QuorumPacket(TRUNC, ((Message.Trunc) message).zxid(), null);
-            case SNAP -> new QuorumPacket(SNAP, ((Message.Snap) message).zxid(), null);
-            case PROPOSAL -> transaction(PROPOSAL, ((Message.Proposal) message).transaction());
-            case INFORM -> {
-                Message.Inform inform = (Message.Inform) message;
+            case Message.Inform inform -> {
                 Transaction change = inform.transaction();
                 NodeId next = inform.nextLeader();
                 yield next == null
                         ? transaction(INFORM, change)
                         : new QuorumPacket(INFORM_AND_ACTIVATE, change.zxid(), withLeader(next, change.data()));
             }
-            case COMMIT -> {
-                Message.Commit commit = (Message.Commit) message;
-                NodeId next = commit.nextLeader();
-                yield next == null
-                        ? new QuorumPacket(COMMIT, commit.zxid(), null)
-                        : new QuorumPacket(COMMIT_AND_ACTIVATE, commit.zxid(), withLeader(next, Bytes.EMPTY));
+            // Apache's leader cannot read an answer without data. The data is a list of sessions, which may be empty.
+            case Message.Ping ping -> new QuorumPacket(PING, ping.zxid(), isLeader ? null : Bytes.EMPTY);
+            case Message.LearnerInfo info -> {
+                int type = info.isObserver() ? OBSERVER_INFO : FOLLOWER_INFO;
+                yield new QuorumPacket(type, Zxid.of(info.acceptedEpoch(), 0), learnerInfo(info.membersVersion()));
             }
-            case NEW_LEADER -> {
-                Message.NewLeader end = (Message.NewLeader) message;
+            case Message.LeaderInfo info ->
+                new QuorumPacket(LEADER_INFO, Zxid.of(info.epoch(), 0), number(PROTOCOL_VERSION));
+            case Message.EpochAck ack -> new QuorumPacket(ACK_EPOCH, ack.zxid(), number((int) ack.currentEpoch()));
+            case Message.Diff diff -> new QuorumPacket(DIFF, diff.zxid(), null);
+            case Message.Trunc trunc -> new QuorumPacket(TRUNC, trunc.zxid(), null);
+            case Message.Snap snap -> new QuorumPacket(SNAP, snap.zxid(), null);
+            case Message.NewLeader end -> {
                 ZabMembers members = end.members();
                 yield new QuorumPacket(
                         NEW_LEADER, Zxid.of(end.epoch(), 0), members == null ? null : MembersText.encode(members));
             }
-            case UP_TO_DATE -> new QuorumPacket(UP_TO_DATE, -1, null);
-            case ACK -> new QuorumPacket(ACK, ((Message.Ack) message).zxid(), null);
-            // Apache's leader cannot read an answer without data. The data is a list of sessions, which may be empty.
-            case PING -> new QuorumPacket(PING, ((Message.Ping) message).zxid(), isLeader ? null : Bytes.EMPTY);
-            case NOTIFICATION, CLOSED -> throw new IllegalArgumentException(message.kind() + " has no packet");
+            case Message.UpToDate _ -> new QuorumPacket(UP_TO_DATE, -1, null);
+            case Message.Notification _, Message.Closed _ ->
+                throw new IllegalArgumentException(message + " has no packet");
         };
     }
 
