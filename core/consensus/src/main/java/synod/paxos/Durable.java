@@ -7,17 +7,6 @@ import org.jspecify.annotations.Nullable;
  * and the newest record of each kind is valid. A learner has no durable state: it can ask again.
  */
 public sealed interface Durable {
-    /** Returns the kind, for a switch that covers all kinds. */
-    Kind kind();
-
-    /** The kinds of durable state, one per role. */
-    enum Kind {
-        /** See {@link AcceptorState}. */
-        ACCEPTOR,
-        /** See {@link ProposerState}. */
-        PROPOSER
-    }
-
     /**
      * Durable state of an acceptor.
      *
@@ -34,11 +23,6 @@ public sealed interface Durable {
                 throw PaxosRule.P1A.broken("accepted " + accepted + " but promised only " + promised);
             }
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.ACCEPTOR;
-        }
     }
 
     /**
@@ -49,10 +33,5 @@ public sealed interface Durable {
     record ProposerState(long round) implements Durable {
         /** State of a new proposer. */
         public static final ProposerState BLANK = new ProposerState(0);
-
-        @Override
-        public Kind kind() {
-            return Kind.PROPOSER;
-        }
     }
 }

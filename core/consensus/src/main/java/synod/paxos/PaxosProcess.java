@@ -34,7 +34,6 @@ public final class PaxosProcess implements Core<Event, Message, Durable, Bytes> 
     private final @Nullable Proposer proposer;
     private final @Nullable Acceptor acceptor;
     private final @Nullable Learner learner;
-    private final Dispatch dispatch = new Dispatch();
 
     private PaxosProcess(NodeId self, PaxosRoles members, ProposerState proposing, AcceptorState accepting, long now) {
         this.members = members;
@@ -56,9 +55,9 @@ public final class PaxosProcess implements Core<Event, Message, Durable, Bytes> 
         ProposerState proposing = ProposerState.BLANK;
         AcceptorState accepting = AcceptorState.BLANK;
         for (Durable record : journal) {
-            switch (record.kind()) {
-                case PROPOSER -> proposing = (ProposerState) record;
-                case ACCEPTOR -> accepting = (AcceptorState) record;
+            switch (record) {
+                case ProposerState state -> proposing = state;
+                case AcceptorState state -> accepting = state;
             }
         }
         return new PaxosProcess(self, members, proposing, accepting, now);
@@ -71,7 +70,11 @@ public final class PaxosProcess implements Core<Event, Message, Durable, Bytes> 
 
     @Override
     public void step(long now, Event event, Effects<Message, Durable, Bytes> out) {
-        event.handle(now, dispatch, out);
+        switch (event) {
+            case Received(NodeId from, Message message) -> onMessage(from, message, out);
+            case Tick(long coin) -> onTick(now, coin, out);
+            case Propose(Bytes value) -> onPropose(now, value, out);
+        }
         if (proposer != null && learnt() != null) {
             proposer.onChosen();
         }
@@ -84,111 +87,95 @@ public final class PaxosProcess implements Core<Event, Message, Durable, Bytes> 
         return Math.min(proposing, learning);
     }
 
-    /** Passes each event to its role. A message also requires that its sender has the matching role. */
-    private final class Dispatch implements Event.Handler, Message.Handler {
-        @Override
-        public void onReceived(long now, Received event, Effects<Message, Durable, Bytes> out) {
-            event.message().handle(event.from(), this, out);
-        }
-
-        @Override
-        public void onTick(long now, Tick event, Effects<Message, Durable, Bytes> out) {
-            if (proposer != null) {
-                proposer.onTick(now, event.coin(), out);
-            }
-            if (learner != null) {
-                learner.onTick(now, event.coin(), out);
-            }
-        }
-
-        @Override
-        public void onPropose(long now, Propose event, Effects<Message, Durable, Bytes> out) {
-            if (proposer == null) {
-                out.note(new Declined(event.value(), Reason.RECEIVER_LACKS_ROLE));
-            } else if (learnt() != null) {
-                out.note(new Declined(event.value(), Reason.ALREADY_LEARNT));
-            } else {
-                proposer.onPropose(now, event.value(), out);
-            }
-        }
-
-        @Override
-        public void onPrepare(NodeId from, Prepare prepare, Effects<Message, Durable, Bytes> out) {
-            Acceptor role = admitted(acceptor, members.proposers(), from, prepare, out);
-            if (role != null) {
-                role.onPrepare(from, prepare, out);
-            }
-        }
-
-        @Override
-        public void onPromise(NodeId from, Promise promise, Effects<Message, Durable, Bytes> out) {
-            Proposer role = admitted(proposer, members.acceptors(), from, promise, out);
-            if (role != null) {
-                role.onPromise(from, promise, out);
-            }
-        }
-
-        @Override
-        public void onAccept(NodeId from, Accept accept, Effects<Message, Durable, Bytes> out) {
-            Acceptor role = admitted(acceptor, members.proposers(), from, accept, out);
-            if (role != null) {
-                role.onAccept(from, accept, out);
-            }
-        }
-
-        @Override
-        public void onAccepted(NodeId from, Accepted accepted, Effects<Message, Durable, Bytes> out) {
-            Learner role = admitted(learner, members.acceptors(), from, accepted, out);
-            if (role != null) {
-                role.onAccepted(from, accepted, out);
-            }
-        }
-
-        @Override
-        public void onRefused(NodeId from, Refused refused, Effects<Message, Durable, Bytes> out) {
-            Proposer role = admitted(proposer, members.acceptors(), from, refused, out);
-            if (role != null) {
-                role.onRefused(refused, out);
-            }
-        }
-
-        @Override
-        public void onChosen(NodeId from, Chosen chosen, Effects<Message, Durable, Bytes> out) {
-            Learner role = admitted(learner, members.learners(), from, chosen, out);
-            if (role != null) {
-                role.onChosen(chosen, out);
-            }
-        }
-
-        /** Both roles can answer: a learner with the chosen value, an acceptor with its own vote. */
-        @Override
-        public void onAsk(NodeId from, Ask ask, Effects<Message, Durable, Bytes> out) {
-            if (learner != null && learner.learnt() != null) {
-                learner.onAsk(from, ask, out);
-            } else {
-                Acceptor role = admitted(acceptor, members.learners(), from, ask, out);
+    /** Passes a message to its role, if its sender has the matching role. */
+    private void onMessage(NodeId from, Message message, Effects<Message, Durable, Bytes> out) {
+        switch (message) {
+            case Prepare prepare -> {
+                Acceptor role = admitted(acceptor, members.proposers(), from, prepare, out);
                 if (role != null) {
-                    role.onAsk(from, ask, out);
+                    role.onPrepare(from, prepare, out);
                 }
             }
+            case Promise promise -> {
+                Proposer role = admitted(proposer, members.acceptors(), from, promise, out);
+                if (role != null) {
+                    role.onPromise(from, promise, out);
+                }
+            }
+            case Accept accept -> {
+                Acceptor role = admitted(acceptor, members.proposers(), from, accept, out);
+                if (role != null) {
+                    role.onAccept(from, accept, out);
+                }
+            }
+            case Accepted accepted -> {
+                Learner role = admitted(learner, members.acceptors(), from, accepted, out);
+                if (role != null) {
+                    role.onAccepted(from, accepted, out);
+                }
+            }
+            case Refused refused -> {
+                Proposer role = admitted(proposer, members.acceptors(), from, refused, out);
+                if (role != null) {
+                    role.onRefused(refused, out);
+                }
+            }
+            case Chosen chosen -> {
+                Learner role = admitted(learner, members.learners(), from, chosen, out);
+                if (role != null) {
+                    role.onChosen(chosen, out);
+                }
+            }
+            case Ask ask -> onAsk(from, ask, out);
         }
+    }
 
-        /** Returns {@code role}, or null if this process or the sender lacks the role for this message. */
-        private <R> @Nullable R admitted(
-                @Nullable R role,
-                List<NodeId> senders,
-                NodeId from,
-                Message message,
-                Effects<Message, Durable, Bytes> out) {
-            if (role == null) {
-                out.note(new Ignored(message, Reason.RECEIVER_LACKS_ROLE));
-                return null;
-            }
-            if (!senders.contains(from)) {
-                out.note(new Ignored(message, Reason.SENDER_LACKS_ROLE));
-                return null;
-            }
-            return role;
+    private void onTick(long now, long coin, Effects<Message, Durable, Bytes> out) {
+        if (proposer != null) {
+            proposer.onTick(now, coin, out);
         }
+        if (learner != null) {
+            learner.onTick(now, coin, out);
+        }
+    }
+
+    private void onPropose(long now, Bytes value, Effects<Message, Durable, Bytes> out) {
+        if (proposer == null) {
+            out.note(new Declined(value, Reason.RECEIVER_LACKS_ROLE));
+        } else if (learnt() != null) {
+            out.note(new Declined(value, Reason.ALREADY_LEARNT));
+        } else {
+            proposer.onPropose(now, value, out);
+        }
+    }
+
+    /** Both roles can answer: a learner with the chosen value, an acceptor with its own vote. */
+    private void onAsk(NodeId from, Ask ask, Effects<Message, Durable, Bytes> out) {
+        if (learner != null && learner.learnt() != null) {
+            learner.onAsk(from, ask, out);
+        } else {
+            Acceptor role = admitted(acceptor, members.learners(), from, ask, out);
+            if (role != null) {
+                role.onAsk(from, ask, out);
+            }
+        }
+    }
+
+    /** Returns {@code role}, or null if this process or the sender lacks the role for this message. */
+    private <R> @Nullable R admitted(
+            @Nullable R role,
+            List<NodeId> senders,
+            NodeId from,
+            Message message,
+            Effects<Message, Durable, Bytes> out) {
+        if (role == null) {
+            out.note(new Ignored(message, Reason.RECEIVER_LACKS_ROLE));
+            return null;
+        }
+        if (!senders.contains(from)) {
+            out.note(new Ignored(message, Reason.SENDER_LACKS_ROLE));
+            return null;
+        }
+        return role;
     }
 }

@@ -161,9 +161,9 @@ final class ProcessTable {
         List<Durable> all = new ArrayList<>(state.journal);
         create(state, all);
         all.addAll(persisted(effects));
-        Map<Durable.Kind, Durable> newest = new LinkedHashMap<>();
+        Map<Class<?>, Durable> newest = new LinkedHashMap<>();
         for (Durable record : all) {
-            newest.put(record.kind(), record);
+            newest.put(record.getClass(), record);
         }
         return List.copyOf(newest.values());
     }

@@ -124,9 +124,9 @@ final class PaxosRun extends CoreRun<Core<Event, Message, Durable, Bytes>, Event
 
     private void remember(int node, List<Durable> records) {
         for (Durable record : records) {
-            switch (record.kind()) {
-                case ACCEPTOR -> accepting.set(node, (AcceptorState) record);
-                case PROPOSER -> proposing.set(node, (ProposerState) record);
+            switch (record) {
+                case AcceptorState state -> accepting.set(node, state);
+                case ProposerState state -> proposing.set(node, state);
             }
         }
     }
