@@ -29,12 +29,12 @@ public final class DecreeChecker {
     public DecreeChecker(int acceptors, Iterable<Fact> facts) {
         this.acceptors = acceptors;
         for (Fact fact : facts) {
-            switch (fact.kind()) {
-                case REQUESTED -> requested.add(((Fact.Requested) fact).value());
-                case VOTED -> addVote((Fact.Voted) fact);
-                case LEARNT -> learnt.add(((Fact.Learnt) fact).value());
-                case SENT -> addProposal((Fact.Sent) fact);
-                case PROMISED -> {
+            switch (fact) {
+                case Fact.Requested request -> requested.add(request.value());
+                case Fact.Voted vote -> addVote(vote);
+                case Fact.Learnt result -> learnt.add(result.value());
+                case Fact.Sent sent -> addProposal(sent);
+                case Fact.Promised _ -> {
                     // Only brokenBy needs promises.
                 }
             }

@@ -17,62 +17,20 @@ import synod.paxos.Message;
 public final class PaxosFacts {
     /** Fact about a run. */
     public sealed interface Fact {
-        /** Returns the kind, for a switch that covers all kinds. */
-        Kind kind();
-
-        /** The kinds of facts. */
-        enum Kind {
-            /** See {@link Sent}. */
-            SENT,
-            /** See {@link Promised}. */
-            PROMISED,
-            /** See {@link Voted}. */
-            VOTED,
-            /** See {@link Requested}. */
-            REQUESTED,
-            /** See {@link Learnt}. */
-            LEARNT
-        }
-
         /** A message was sent. */
-        record Sent(NodeId from, NodeId to, Message message) implements Fact {
-            @Override
-            public Kind kind() {
-                return Kind.SENT;
-            }
-        }
+        record Sent(NodeId from, NodeId to, Message message) implements Fact {}
 
         /** An acceptor's promise is durable. The acceptor may not have sent it yet. */
-        record Promised(NodeId acceptor, Ballot ballot) implements Fact {
-            @Override
-            public Kind kind() {
-                return Kind.PROMISED;
-            }
-        }
+        record Promised(NodeId acceptor, Ballot ballot) implements Fact {}
 
         /** An acceptor's vote is durable. The acceptor may not have sent it yet. */
-        record Voted(NodeId acceptor, Ballot ballot, Bytes value) implements Fact {
-            @Override
-            public Kind kind() {
-                return Kind.VOTED;
-            }
-        }
+        record Voted(NodeId acceptor, Ballot ballot, Bytes value) implements Fact {}
 
         /** A client of {@code proposer} asked for {@code value}. */
-        record Requested(NodeId proposer, Bytes value) implements Fact {
-            @Override
-            public Kind kind() {
-                return Kind.REQUESTED;
-            }
-        }
+        record Requested(NodeId proposer, Bytes value) implements Fact {}
 
         /** A learner delivered {@code value}. */
-        record Learnt(NodeId learner, Bytes value) implements Fact {
-            @Override
-            public Kind kind() {
-                return Kind.LEARNT;
-            }
-        }
+        record Learnt(NodeId learner, Bytes value) implements Fact {}
     }
 
     private final Map<Fact, Integer> numbers = new HashMap<>();
