@@ -78,46 +78,49 @@
     <logback.version>1.6.10</logback.version>
     <lunr.version>2.3.9</lunr.version>
     <lz4.version>1.17.1</lz4.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
-    <!-- Preact 10.26.5 to 10.28.1 can take JSON data for an element (CVE-2026-22028). Skip them. -->
+    <!-- Browser libraries are WebJars, so that a build needs no Node.js. The newer WebJars of Preact, up to 10.28.0, can take JSON
+         data for an element (CVE-2026-22028). -->
     <preact.version>10.26.4</preact.version>
     <protobuf.version>4.37.1</protobuf.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <!-- The newest WebJar. -->
     <uplot.version>1.6.30</uplot.version>
     <teavm.version>0.16.0</teavm.version>
+    <!-- The line that most users migrate from, and that Curator brings. testing/third-party has the others, up to 3.10. -->
     <zookeeper.version>3.9.6</zookeeper.version>
     <zstd.version>1.6.0-3</zstd.version>
 
-    <!-- The libraries are compiled against these old releases, so that they run in more applications. The server ships none of them. -->
-    <library.curator.version>5.2.0</library.curator.version>
-    <library.micrometer.version>1.9.17</library.micrometer.version>
-    <library.protobuf.version>3.25.9</library.protobuf.version>
-    <!-- Generated code needs a runtime that is at least as new as its protoc. -->
-    <library.protoc.version>3.25.5</library.protoc.version>
+    <!-- Generated code needs a runtime that is at least as new as its protoc, and gRPC gives applications protobuf 3.25.
+         So lock-protocol and lock-client are built with that line, and run with 4.28 or newer too. -->
+    <protobuf.oldest.version>3.25.9</protobuf.oldest.version>
+    <protoc.version>3.25.5</protoc.version>
 
     <!-- The transaction manager, and the resources and frameworks of its tests. -->
     <jakarta.transaction.version>2.0.1</jakarta.transaction.version>
     <activemq.version>6.4.1</activemq.version>
-    <agroal.version>2.8</agroal.version>
+    <agroal.version>3.3</agroal.version>
     <derby.version>10.17.1.0</derby.version>
     <h2.version>2.6.260</h2.version>
-    <hikari.version>6.3.3</hikari.version>
+    <hikari.version>7.1.0</hikari.version>
     <jakarta.jms.version>3.1.0</jakarta.jms.version>
     <jakarta.resource.version>2.1.0</jakarta.resource.version>
     <jboss.logging.version>3.6.3.Final</jboss.logging.version>
+    <!-- The one that Narayana is built with. -->
     <jboss.transaction.version>8.0.0.Final</jboss.transaction.version>
     <mariadb.version>4.0.0</mariadb.version>
     <mysql.version>26.10.0</mysql.version>
     <narayana.version>7.3.4.Final</narayana.version>
-    <pooled-jms.version>3.1.9</pooled-jms.version>
+    <pooled-jms.version>3.2.6</pooled-jms.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <spring.version>6.2.19</spring.version>
-    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring.version>7.1.1</spring.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- Short tests end before the optimizing compiler pays off. Modules with long computations set 4. -->
     <test.compilerLevel>1</test.compilerLevel>
     <coverage.agent></coverage.agent>

@@ -43,7 +43,7 @@ jobs:
           persist-credentials: false
       - run: git config --system safe.directory '*'
       - uses: ./.github/actions/toolchain
-      - if: matrix.part == 'kubernetes' || matrix.part == 'javas' || matrix.part == 'transactions' || matrix.part == 'repository'
+      - if: matrix.part == 'kubernetes' || matrix.part == 'transactions' || matrix.part == 'repository'
         uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

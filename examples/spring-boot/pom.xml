@@ -1,14 +1,14 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- An application's pom. It has no parent, so that a property can choose the version of Spring Boot. See docs/develop/transactions.md. -->
+  <!-- An application's pom. It has no parent, so it also builds in a copy of this folder. See docs/develop/transactions.md. -->
   <groupId>synod</groupId>
   <artifactId>shop</artifactId>
   <version>0.5.0-SNAPSHOT</version>
   <name>Synod: example for Spring Boot</name>
 
   <properties>
-    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

@@ -30,7 +30,7 @@ import synod.client.lock.ReconnectingLockClient;
 import synod.embedded.SynodEnsemble;
 import synod.embedded.SynodExtension;
 
-/** Tests {@code locks/FencedLeader.java} with faults. It needs synod:embedded, synod:lock-client, and JUnit 5 or 6. */
+/** Tests {@code locks/FencedLeader.java} with faults. It needs synod:embedded, synod:lock-client, and JUnit. */
 @Timeout(120)
 class FencedLeaderTest {
     @RegisterExtension

@@ -19,7 +19,7 @@ import synod.embedded.SynodEnsemble;
 import synod.embedded.SynodExtension;
 import synod.embedded.SynodServer;
 
-/** Tests a leader election of Curator with faults. It needs synod:embedded, curator-recipes, and JUnit 5 or 6. */
+/** Tests a leader election of Curator with faults. It needs synod:embedded, curator-recipes, and JUnit. */
 @ExtendWith(SynodExtension.class)
 @Timeout(120)
 class LeaderElectionTest {

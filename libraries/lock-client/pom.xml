@@ -13,7 +13,7 @@
   <properties>
     <module.name>synod.lock.client</module.name>
     <library.skip>false</library.skip>
-    <protobuf.version>${library.protobuf.version}</protobuf.version>
+    <protobuf.version>${protobuf.oldest.version}</protobuf.version>
   </properties>
 
   <dependencies>

@@ -14,7 +14,7 @@
   <properties>
     <module.name>synod.lock.protocol</module.name>
     <library.skip>false</library.skip>
-    <protobuf.version>${library.protobuf.version}</protobuf.version>
+    <protobuf.version>${protobuf.oldest.version}</protobuf.version>
     <!-- There is no code except what protoc generates. -->
     <maven.test.skip>true</maven.test.skip>
   </properties>
@@ -60,7 +60,7 @@
         <version>5.1.14</version>
         <!-- It runs only if the schema has changed, and deletes no class. After a new generator version or a renamed message, run mvn clean. -->
         <configuration>
-          <protoc>${library.protoc.version}</protoc>
+          <protoc>${protoc.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
           </sourceDirectories>

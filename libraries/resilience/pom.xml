@@ -19,7 +19,7 @@
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-framework</artifactId>
-      <version>${library.curator.version}</version>
+      <version>${curator.version}</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -35,7 +35,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <version>${library.micrometer.version}</version>
+      <version>${micrometer.version}</version>
       <scope>provided</scope>
     </dependency>
     <!-- The tests compare the two circuit breakers. -->

@@ -14,8 +14,7 @@
   <properties>
     <module.name>synod.embedded</module.name>
     <library.skip>false</library.skip>
-    <!-- The libraries of an application that the example runs with. -->
-    <application.junit.version>1.10.2</application.junit.version>
+    <!-- The client of Apache ZooKeeper gives applications this line of Netty, so the example runs with it. -->
     <application.netty.version>4.1.130.Final</application.netty.version>
   </properties>
 
@@ -57,7 +56,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- Only the extension needs it. The application brings version 5 or 6. -->
+    <!-- Only the extension needs it. The application brings its own. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -299,7 +298,7 @@
                 <artifactItem>
                   <groupId>org.junit.platform</groupId>
                   <artifactId>junit-platform-console-standalone</artifactId>
-                  <version>${application.junit.version}</version>
+                  <version>${junit.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.netty</groupId>

@@ -43,7 +43,7 @@
       <artifactId>zookeeper</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What an Apache server needs beside the client's own dependencies. -->
+    <!-- What an Apache server needs beside the client's own dependencies, in the versions of its release. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
@@ -244,7 +244,26 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator</artifactId>
+      <artifactId>spring-boot-activemq</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+      <!-- The client must have the version of the broker below. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.activemq</groupId>
+          <artifactId>activemq-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-jdbc</artifactId>
       <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>

@@ -18,7 +18,6 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <curator.version>5.9.0</curator.version>
   </properties>
 
   <dependencyManagement>
@@ -34,134 +33,34 @@
   </dependencyManagement>
 
   <profiles>
-    <!-- The minimum versions in docs/develop/java.md. -->
+    <!-- The oldest runtime that the generated code accepts. -->
     <profile>
-      <id>oldest</id>
-      <modules>
-        <module>spring</module>
-      </modules>
-      <properties>
-        <curator.version>5.2.0</curator.version>
-      </properties>
+      <id>protobuf-3</id>
       <dependencyManagement>
         <dependencies>
-          <dependency>
-            <groupId>io.grpc</groupId>
-            <artifactId>grpc-bom</artifactId>
-            <version>1.60.2</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-          <dependency>
-            <groupId>io.micrometer</groupId>
-            <artifactId>micrometer-bom</artifactId>
-            <version>1.9.17</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
           <dependency>
             <groupId>com.google.protobuf</groupId>
             <artifactId>protobuf-java</artifactId>
-            <version>3.25.5</version>
-          </dependency>
-          <dependency>
-            <groupId>com.google.guava</groupId>
-            <artifactId>guava</artifactId>
-            <version>32.0.1-jre</version>
-          </dependency>
-          <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-api</artifactId>
-            <version>1.7.30</version>
-          </dependency>
-          <dependency>
-            <groupId>com.github.luben</groupId>
-            <artifactId>zstd-jni</artifactId>
-            <version>1.5.2-1</version>
-          </dependency>
-          <dependency>
-            <groupId>org.jctools</groupId>
-            <artifactId>jctools-core</artifactId>
-            <version>3.3.0</version>
-          </dependency>
-          <dependency>
-            <groupId>jakarta.transaction</groupId>
-            <artifactId>jakarta.transaction-api</artifactId>
-            <version>2.0.0</version>
+            <version>${protoc.version}</version>
           </dependency>
         </dependencies>
       </dependencyManagement>
     </profile>
-    <!-- The libraries pass on the current versions of all other dependencies. -->
+    <!-- The latest runtime. -->
     <profile>
-      <id>newest</id>
+      <id>protobuf-4</id>
       <dependencyManagement>
         <dependencies>
-          <dependency>
-            <groupId>io.micrometer</groupId>
-            <artifactId>micrometer-bom</artifactId>
-            <version>1.17.0</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
           <dependency>
             <groupId>com.google.protobuf</groupId>
             <artifactId>protobuf-java</artifactId>
-            <version>${newest.protobuf.version}</version>
+            <version>${protobuf.version}</version>
           </dependency>
         </dependencies>
       </dependencyManagement>
     </profile>
     <profile>
-      <id>boot-3</id>
-      <modules>
-        <module>spring</module>
-      </modules>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-dependencies</artifactId>
-            <version>3.5.16</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-          <dependency>
-            <groupId>org.springframework.cloud</groupId>
-            <artifactId>spring-cloud-dependencies</artifactId>
-            <version>2025.0.0</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
-    </profile>
-    <profile>
-      <id>boot-4</id>
-      <modules>
-        <module>spring</module>
-      </modules>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-dependencies</artifactId>
-            <version>4.0.7</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-          <dependency>
-            <groupId>org.springframework.cloud</groupId>
-            <artifactId>spring-cloud-dependencies</artifactId>
-            <version>2025.1.2</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
-    </profile>
-    <profile>
-      <id>boot-current</id>
+      <id>spring-boot</id>
       <modules>
         <module>spring</module>
       </modules>
@@ -191,7 +90,7 @@
           <dependency>
             <groupId>io.quarkus</groupId>
             <artifactId>quarkus-bom</artifactId>
-            <version>3.20.3</version>
+            <version>4.0.2.1</version>
             <type>pom</type>
             <scope>import</scope>
           </dependency>
@@ -205,14 +104,7 @@
           <dependency>
             <groupId>com.google.cloud</groupId>
             <artifactId>libraries-bom</artifactId>
-            <version>26.50.0</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-          <dependency>
-            <groupId>io.micrometer</groupId>
-            <artifactId>micrometer-bom</artifactId>
-            <version>1.17.0</version>
+            <version>26.97.0</version>
             <type>pom</type>
             <scope>import</scope>
           </dependency>
@@ -222,17 +114,6 @@
     <!-- No transformer merges the service files. -->
     <profile>
       <id>fat-jar</id>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>io.micrometer</groupId>
-            <artifactId>micrometer-bom</artifactId>
-            <version>1.17.0</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
       <build>
         <plugins>
           <plugin>
@@ -256,17 +137,6 @@
     <!-- The test first moves each module-info.java into src. -->
     <profile>
       <id>module-path</id>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>io.micrometer</groupId>
-            <artifactId>micrometer-bom</artifactId>
-            <version>1.17.0</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
     </profile>
   </profiles>
 

@@ -29,7 +29,7 @@
         <dependency>
           <groupId>org.apache.zookeeper</groupId>
           <artifactId>zookeeper</artifactId>
-          <version>3.9.3</version>
+          <version>3.10.0</version>
         </dependency>
       </dependencies>
     </profile>

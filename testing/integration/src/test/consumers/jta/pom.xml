@@ -16,7 +16,7 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <version>2.5.252</version>
+      <version>2.6.260</version>
     </dependency>
   </dependencies>
 
@@ -28,7 +28,7 @@
         <dependency>
           <groupId>jakarta.enterprise</groupId>
           <artifactId>jakarta.enterprise.cdi-api</artifactId>
-          <version>4.0.1</version>
+          <version>5.0.0</version>
         </dependency>
       </dependencies>
     </profile>

@@ -16,6 +16,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
+      <version>1.18.1</version>
     </dependency>
   </dependencies>
 
@@ -33,7 +34,7 @@
         <dependency>
           <groupId>org.apache.curator</groupId>
           <artifactId>curator-framework</artifactId>
-          <version>${curator.version}</version>
+          <version>5.9.0</version>
         </dependency>
       </dependencies>
     </profile>

@@ -54,7 +54,7 @@ public final class AgroalTransactions implements TransactionIntegration {
     private static IllegalStateException unreachable(Exception cause) {
         return new IllegalStateException(
                 "AgroalTransactions cannot watch the statements of this pool, so they could commit alone."
-                        + " Use Agroal 2.8 on the class path, or HikariTransactions",
+                        + " Use Agroal 3.3 on the class path, or HikariTransactions",
                 cause);
     }
 

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.Verb;
 import synod.cli.Verbs;
-import synod.testkit.Jdks;
 import synod.testkit.Ports;
 
 /** The tarball and the Debian package, built with no program but Java, and used outside the checkout. */
@@ -89,8 +88,8 @@ final class InstallIT {
     }
 
     @Test
-    void tarballServesWithoutWarningsOfTheNewestJava() throws IOException {
-        String home = Jdks.newest().toString();
+    void tarballServesWithoutWarningsOfJava() throws IOException {
+        String home = System.getProperty("java.home");
         assertThat(shell.useServer("tarball/bin/synod", Map.of("JAVA_HOME", home)))
                 .doesNotContain("WARNING:", "[warning]", "VM warning");
     }

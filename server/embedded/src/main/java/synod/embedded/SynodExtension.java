@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * An extension of JUnit 5 and 6 that supplies parameters of the types {@link SynodServer} and {@link SynodEnsemble}.
+ * An extension of JUnit that supplies parameters of the types {@link SynodServer} and {@link SynodEnsemble}.
  *
  * <pre>
  * &#64;ExtendWith(SynodExtension.class)
@@ -21,8 +21,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * method or the constructor has the parameter, all tests of the class share the servers. The extension closes them at the end. A
  * fatal error of a server then fails the test or the class.
  */
-// It uses only methods that all versions of JUnit 5 have. The store closes its values differently in 5 and 6, so this
-// class does it.
+// A setting of JUnit can keep the store from closing its values, so this class does it.
 public final class SynodExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
     private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(SynodExtension.class);
 

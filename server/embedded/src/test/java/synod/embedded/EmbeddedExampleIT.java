@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.locks.v1.LocksGrpc;
 
-/** Uses the built jar as an application does: with JUnit 5, the older Netty of Apache's client, no gRPC and no logging backend. */
+/** Uses the built jar as an application does: with the older Netty of Apache's client, no gRPC and no logging backend. */
 class EmbeddedExampleIT {
     private static final Path EXAMPLE = Path.of("../../examples/testing/LeaderElectionTest.java");
 

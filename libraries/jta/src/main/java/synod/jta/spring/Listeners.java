@@ -30,6 +30,8 @@ import org.springframework.util.StringUtils;
  * message. With XA, the methods that the listener calls lose their isolation, their timeout and their separate commits.
  */
 final class Listeners implements BeanPostProcessor {
+    private static final String CONFIGURER =
+            "org.springframework.boot.jms.autoconfigure.DefaultJmsListenerContainerFactoryConfigurer";
     private static final String MANAGER_FIELD = "transactionManager";
     private static final long USUAL_RECEIVE_MILLIS = DefaultMessageListenerContainer.DEFAULT_RECEIVE_TIMEOUT;
 
@@ -41,10 +43,8 @@ final class Listeners implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        String type = bean.getClass().getName();
-        if (type.startsWith("org.springframework.boot.")
-                && type.endsWith(".DefaultJmsListenerContainerFactoryConfigurer")) {
-            // Its setter is not public, and its package has moved in Spring Boot 4.
+        if (bean.getClass().getName().equals(CONFIGURER)) {
+            // Its setter is not public.
             new DirectFieldAccessor(bean).setPropertyValue(MANAGER_FIELD, null);
         }
         if (!(bean instanceof DefaultJmsListenerContainerFactory)) {

@@ -5,17 +5,15 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import synod.jta.RecoveryStatus;
 import synod.jta.RecoveryStatus.State;
 import synod.jta.SynodTransactions;
 import synod.jta.TransactionMetrics;
 
-/**
- * The content of the health indicator, without the types of Actuator, which differ between Spring Boot 3 and 4.
- *
- * @param status a status code of Actuator
- */
-record RecoveryHealth(String status, Map<String, Object> details) {
+/** The health indicator for the recovery of all managers. */
+record RecoveryHealth(Iterable<SynodTransactions> managers) implements HealthIndicator {
     /**
      * Actuator leaves this status out of the overall health until the application ranks it. DOWN would make a load balancer drop all
      * instances of an application whose commits work, as soon as it updates this library.
@@ -23,7 +21,8 @@ record RecoveryHealth(String status, Map<String, Object> details) {
     private static final String FAILING = "FAILING";
 
     /** Reads the results of the last pass, so a health check never waits for a resource. */
-    static RecoveryHealth of(Iterable<SynodTransactions> managers) {
+    @Override
+    public Health health() {
         Set<State> states = EnumSet.of(State.UP);
         Map<String, String> resources = new TreeMap<>();
         int unfinished = 0;
@@ -43,8 +42,9 @@ record RecoveryHealth(String status, Map<String, Object> details) {
             states.add(State.UNKNOWN);
         }
         State worst = Collections.max(states);
-        return new RecoveryHealth(
-                worst == State.DOWN ? FAILING : worst.name(),
-                Map.of("resources", resources, "unfinishedBranches", count));
+        return Health.status(worst == State.DOWN ? FAILING : worst.name())
+                .withDetail("resources", resources)
+                .withDetail("unfinishedBranches", count)
+                .build();
     }
 }

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.transaction.autoconfigure.TransactionManagerCustomizers;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.support.PersistenceExceptionTranslator;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionObject;
@@ -23,7 +23,6 @@ import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 import synod.jta.SynodTransactions;
 
@@ -42,9 +41,8 @@ class SpringTransactions extends JtaTransactionManager implements ResourceTransa
         int size();
     }
 
-    private static final List<String> CUSTOMIZERS = List.of(
-            "org.springframework.boot.autoconfigure.transaction.TransactionManagerCustomizers",
-            "org.springframework.boot.transaction.autoconfigure.TransactionManagerCustomizers");
+    private static final String CUSTOMIZERS =
+            "org.springframework.boot.transaction.autoconfigure.TransactionManagerCustomizers";
 
     /** A chain of causes can be a circle. */
     private static final int CAUSES = 20;
@@ -65,14 +63,14 @@ class SpringTransactions extends JtaTransactionManager implements ResourceTransa
         setAllowCustomIsolationLevels(true);
     }
 
-    /** Applies {@code spring.transaction} and the application's customizers. Their class has moved in Spring Boot 4. */
+    /** Applies {@code spring.transaction} and the application's customizers, if it has Spring Boot's module for transactions. */
     SpringTransactions customized() {
-        for (String name : CUSTOMIZERS) {
-            if (ClassUtils.isPresent(name, beans.getBeanClassLoader())) {
-                Class<?> type = ClassUtils.resolveClassName(name, beans.getBeanClassLoader());
-                beans.getBeanProvider(type)
-                        .ifAvailable(customizers -> ReflectionUtils.invokeMethod(
-                                ClassUtils.getMethod(type, "customize", TransactionManager.class), customizers, this));
+        if (ClassUtils.isPresent(CUSTOMIZERS, beans.getBeanClassLoader())) {
+            // A lambda would name the type in a signature, which Spring inspects even if the type is missing.
+            TransactionManagerCustomizers customizers =
+                    beans.getBeanProvider(TransactionManagerCustomizers.class).getIfAvailable();
+            if (customizers != null) {
+                customizers.customize(this);
             }
         }
         return this;

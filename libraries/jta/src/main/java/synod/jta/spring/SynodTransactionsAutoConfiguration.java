@@ -6,6 +6,7 @@ import javax.sql.XADataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -14,10 +15,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.boot.jdbc.XADataSourceWrapper;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -38,11 +40,6 @@ import synod.jta.TransactionSettings;
  */
 @AutoConfiguration(
         beforeName = {
-            // Spring Boot 3
-            "org.springframework.boot.autoconfigure.jdbc.XADataSourceAutoConfiguration",
-            "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
-            "org.springframework.boot.autoconfigure.transaction.jta.JtaAutoConfiguration",
-            // Spring Boot 4
             "org.springframework.boot.jdbc.autoconfigure.XADataSourceAutoConfiguration",
             "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
             "org.springframework.boot.transaction.jta.autoconfigure.JtaAutoConfiguration"
@@ -138,47 +135,13 @@ public final class SynodTransactionsAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
-    @Conditional(IsHealthEnabled.class)
-    static final class WithActuator3 {
+    @ConditionalOnClass(HealthIndicator.class)
+    @ConditionalOnEnabledHealthIndicator("synod-recovery")
+    static final class WithHealth {
         @Bean
         @ConditionalOnMissingBean(name = "synodRecoveryHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator synodRecoveryHealthIndicator(
-                ObjectProvider<SynodTransactions> managers) {
-            return () -> {
-                RecoveryHealth health = RecoveryHealth.of(managers);
-                return org.springframework.boot.actuate.health.Health.status(health.status())
-                        .withDetails(health.details())
-                        .build();
-            };
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
-    @Conditional(IsHealthEnabled.class)
-    static final class WithActuator4 {
-        @Bean
-        @ConditionalOnMissingBean(name = "synodRecoveryHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator synodRecoveryHealthIndicator(
-                ObjectProvider<SynodTransactions> managers) {
-            return () -> {
-                RecoveryHealth health = RecoveryHealth.of(managers);
-                return org.springframework.boot.health.contributor.Health.status(health.status())
-                        .withDetails(health.details())
-                        .build();
-            };
-        }
-    }
-
-    /** Actuator's own condition has another package in each major version. */
-    static final class IsHealthEnabled implements Condition {
-        @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            Binder binder = Binder.get(context.getEnvironment());
-            return binder.bind("management.health.synod-recovery.enabled", Boolean.class)
-                    .orElseGet(() -> binder.bind("management.health.defaults.enabled", Boolean.class)
-                            .orElse(true));
+        HealthIndicator synodRecoveryHealthIndicator(ObjectProvider<SynodTransactions> managers) {
+            return new RecoveryHealth(managers);
         }
     }
 
@@ -199,7 +162,15 @@ public final class SynodTransactionsAutoConfiguration {
                     Binder.get(context.getEnvironment())
                             .bind("synod.transactions.servers", Bindable.listOf(String.class))
                             .orElse(List.of()));
-            return !servers.isBlank() && !servers.equalsIgnoreCase("false");
+            if (servers.isBlank() || servers.equalsIgnoreCase("false")) {
+                return false;
+            }
+            // An older line has other names for the configurations that must come after this one.
+            String version = SpringBootVersion.getVersion();
+            if (version.matches("[123]\\..*")) {
+                throw new RefusedSettingException("synod:jta needs Spring Boot 4, and this is " + version);
+            }
+            return true;
         }
     }
 

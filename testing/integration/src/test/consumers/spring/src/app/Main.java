@@ -6,11 +6,11 @@ import javax.sql.DataSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -63,11 +63,8 @@ public class Main {
         }
     }
 
-    /** Uses an expression, because the endpoint's package differs between Spring Boot 3 and 4. */
     private static String health(ConfigurableApplicationContext context) {
         context.getBean(SynodTransactions.class).recover();
-        return new SpelExpressionParser()
-                .parseExpression("healthForPath('synodRecovery').status.code")
-                .getValue(context.getBean("healthEndpoint"), String.class);
+        return context.getBean(HealthEndpoint.class).healthForPath("synodRecovery").getStatus().getCode();
     }
 }

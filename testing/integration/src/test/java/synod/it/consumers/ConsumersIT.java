@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +33,6 @@ import synod.testkit.Shape;
 final class ConsumersIT {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String VERSION = System.getProperty("synod.version", "");
-    private static final Set<String> WITH_SPRING = Set.of("oldest", "boot-3", "boot-4", "boot-current");
     private static final Map<String, String> RESULTS = Map.of(
             "client", "read 42",
             "embedded", "read 42 after a failover",
@@ -47,14 +45,12 @@ final class ConsumersIT {
     private Path folder;
 
     @Test
-    void librariesWorkWithTheOldestVersions() throws Exception {
-        librariesWorkWith("oldest");
+    void librariesWorkWithSpringBoot() throws Exception {
+        librariesWorkWith("spring-boot");
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"newest", "boot-3", "boot-4", "boot-current", "quarkus", "google-cloud", "fat-jar", "module-path"
-            })
+    @ValueSource(strings = {"protobuf-3", "protobuf-4", "quarkus", "google-cloud", "fat-jar", "module-path"})
     void librariesWorkWith(String profile) throws Exception {
         build(profile);
         int lockPort = Ports.free();
@@ -65,7 +61,7 @@ final class ConsumersIT {
                     profile,
                     RESULTS.keySet().stream()
                             .sorted()
-                            .filter(application -> !application.equals("spring") || WITH_SPRING.contains(profile))
+                            .filter(application -> !application.equals("spring") || profile.equals("spring-boot"))
                             .map(application -> () -> check(profile, application, servers)));
         }
     }
@@ -99,17 +95,19 @@ final class ConsumersIT {
                         "-Dprofile=" + profile,
                         "-Dmaven.repo.local=" + repository,
                         "-Dsynod.version=" + VERSION,
-                        "-Dnewest.protobuf.version=" + protobufOfServer(),
+                        optionFromPom("protoc.version"),
+                        optionFromPom("protobuf.version"),
                         "package"));
     }
 
-    private static String protobufOfServer() throws IOException {
-        return Pattern.compile("<protobuf.version>(.*)<")
-                .matcher(Files.readString(ROOT.resolve("pom.xml")))
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1);
+    private static String optionFromPom(String property) throws IOException {
+        return "-D" + property + "="
+                + Pattern.compile("<" + property + ">(.*)<")
+                        .matcher(Files.readString(ROOT.resolve("pom.xml")))
+                        .results()
+                        .findFirst()
+                        .orElseThrow()
+                        .group(1);
     }
 
     private void check(String profile, String application, List<String> servers) throws Exception {

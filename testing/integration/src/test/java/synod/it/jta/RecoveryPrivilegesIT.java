@@ -15,10 +15,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.SimpleStatusAggregator;
-import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.health.actuate.endpoint.StatusAggregator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import synod.jta.ResourceKind;
@@ -89,9 +89,9 @@ final class RecoveryPrivilegesIT {
             String detail = detail(context.getBean(SynodTransactions.class), "main");
             assertThat(health.getStatus()).isEqualTo(new Status("FAILING"));
             assertThat(health.getDetails()).containsEntry("unfinishedBranches", "unknown");
-            assertThat(new SimpleStatusAggregator().getAggregateStatus(Status.UP, health.getStatus()))
+            assertThat(StatusAggregator.getDefault().getAggregateStatus(Status.UP, health.getStatus()))
                     .isEqualTo(Status.UP);
-            assertThat(new SimpleStatusAggregator("down", "failing", "out-of-service", "up", "unknown")
+            assertThat(StatusAggregator.of("down", "failing", "out-of-service", "up", "unknown")
                             .getAggregateStatus(Status.UP, health.getStatus()))
                     .isEqualTo(health.getStatus());
             assertThat(health.getDetails()).containsEntry("resources", Map.of("main", detail));

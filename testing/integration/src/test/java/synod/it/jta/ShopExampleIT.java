@@ -13,17 +13,14 @@ import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 import synod.testkit.Ports;
 
-/** Builds {@code examples/spring-boot} with three versions of Spring Boot, runs its tests, and kills it in the middle of commits. */
+/** Builds {@code examples/spring-boot}, runs its tests, and kills it in the middle of commits. */
 @Tag("full")
 @ExtendWith(Machines.Removal.class)
 final class ShopExampleIT {
-    static final List<String> VERSIONS = List.of("3.5.16", "4.0.7", "4.2.1");
-
     private static final Pattern OWN_LIBRARY =
             Pattern.compile(".*/libraries/(jta|client|protocol|resilience)/target/.*");
 
@@ -59,33 +56,30 @@ final class ShopExampleIT {
                 "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     }
 
-    private static String maven(Machines machines, Path folder, String version, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of("mvn", "-B", "-Dspring-boot.version=" + version));
+    private static String maven(Machines machines, Path folder, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of("mvn", "-B"));
         command.addAll(List.of(arguments));
         return new Program(folder.resolve("maven.log"), environment(machines), command).finish();
     }
 
-    @ParameterizedTest
-    @FieldSource("VERSIONS")
-    void testsPassWithoutAndWithSynod(String version) throws Exception {
+    @Test
+    void testsPassWithoutAndWithSynod() throws Exception {
         Machines machines = Machines.get();
         Path folder = copy(machines);
         String libraries = "-Dmaven.test.additionalClasspath=" + String.join(",", ownLibraries());
         for (String servers : List.of("", machines.servers)) {
-            assertThat(maven(machines, folder, version, libraries, "-Dsynod.transactions.servers=" + servers, "test"))
+            assertThat(maven(machines, folder, libraries, "-Dsynod.transactions.servers=" + servers, "test"))
                     .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0");
         }
     }
 
-    @ParameterizedTest
-    @FieldSource("VERSIONS")
-    void orderHappensOnceThroughKillsBetweenPrepareAndCommit(String version) throws Exception {
+    @Test
+    void orderHappensOnceThroughKillsBetweenPrepareAndCommit() throws Exception {
         Machines machines = Machines.get();
         Path folder = copy(machines);
         maven(
                 machines,
                 folder,
-                version,
                 "compile",
                 "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
                 "-DincludeScope=runtime");

@@ -22,8 +22,7 @@ import synod.transactions.xa.XaEvent;
 @ExtendWith(Machines.Removal.class)
 final class SpringBootIT {
     /** The broker of another test is on the class path. */
-    @EnableAutoConfiguration(
-            excludeName = "org.springframework.boot.autoconfigure.jms.activemq.ActiveMQAutoConfiguration")
+    @EnableAutoConfiguration(excludeName = "org.springframework.boot.activemq.autoconfigure.ActiveMQAutoConfiguration")
     public static class Shop {
         @Transactional
         public void order(int id, JdbcTemplate... databases) {

@@ -24,16 +24,14 @@ final class FreshClone {
 
     private final Path folder;
     private final Path checkout;
-    private final Path jdk;
 
     /** The words before each command. */
     private final List<String> user = new ArrayList<>();
 
     /** @param name the name of the clone in {@code folder}, which also gets the logs */
-    FreshClone(Path folder, String name, Path jdk) throws IOException, InterruptedException {
+    FreshClone(Path folder, String name) throws IOException, InterruptedException {
         this.folder = folder;
         this.checkout = Files.createDirectory(folder.resolve(name));
-        this.jdk = jdk;
         run(
                 "git",
                 "clone",
@@ -110,7 +108,7 @@ final class FreshClone {
     private Process start(Path log, String... command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(user)).directory(checkout.toFile());
         builder.command().addAll(List.of(command));
-        builder.environment().put("JAVA_HOME", jdk.toString());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         // That build runs in the background, and would outlast the test.
         builder.environment().put("SYNOD_PLAYGROUND", "no");
         Process process =

@@ -1,4 +1,4 @@
-/** Runs the commands of the README in fresh clones, with other JDKs than that of the build. */
+/** Runs the commands of the README in fresh clones. */
 @NullMarked
 package synod.it.readme;
 
