@@ -43,7 +43,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <configuration>
             <!-- Only Synod's own modules use these packages. -->
-            <excludePackageNames>synod.client.internal:synod.client.text</excludePackageNames>
+            <excludePackageNames>synod.client.internal:synod.client.internal.*</excludePackageNames>
           </configuration>
         </plugin>
       </plugins>

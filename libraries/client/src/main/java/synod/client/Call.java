@@ -33,10 +33,10 @@ import synod.wire.zookeeper.RequestEncoder;
  * deadline.
  *
  * <p>{@link #read}, {@link #stat} and {@link #childNames} give an empty result for a missing znode. All other calls fail with {@link
- * ServerError#NO_NODE}. The watch of a call with {@code isWatching} reports to the {@link Client.Listener}.
+ * ServerError#NO_NODE}.
  *
- * <p>A server can take an invalid path, such as {@code a}, {@code /a/} or {@code /a//b}, for a missing znode. So these three reads, {@link
- * #tryDelete}, {@link #checkMissing} and all methods that take a {@link Watcher} refuse one with an {@link IllegalArgumentException}.
+ * <p>A server can take an invalid path, such as {@code a}, {@code /a/} or {@code /a//b}, for a missing znode. So each method refuses one
+ * with an {@link IllegalArgumentException}. Only the path of a sequential znode may end with a slash.
  *
  * @param <T> type of the reply
  */
@@ -148,17 +148,17 @@ public final class Call<T> {
 
     /** Reads the data of a znode. The result is empty if the znode is missing. */
     public static Call<Optional<Data>> read(String path) {
-        return data(valid(path), false).optional();
+        return data(path).optional();
     }
 
     /** Reads the Stat of a znode. The result is empty if the znode is missing. */
     public static Call<Optional<Stat>> stat(String path) {
-        return exists(valid(path), false).optional();
+        return exists(path).optional();
     }
 
     /** Reads the names of the children, in one state and in no order. The result is empty if the znode is missing. */
     public static Call<Optional<Children>> childNames(String path) {
-        return children(valid(path), false).optional();
+        return children(path).optional();
     }
 
     private Call<Optional<T>> optional() {
@@ -173,6 +173,11 @@ public final class Call<T> {
      * @throws IllegalArgumentException unless this call reads the data, the Stat or the children of one znode
      */
     public Call<T> watchedBy(Watcher watcher) {
+        return watched().reportingTo(watcher);
+    }
+
+    /** Returns this read with a watch as that of {@link #watchedBy}, which reports to the {@link Client.Listener}. */
+    public Call<T> watched() {
         ClientRequest watching = switch (request) {
             case ClientRequest.GetData read -> new ClientRequest.GetData(read.path(), true);
             case ClientRequest.Exists read -> new ClientRequest.Exists(read.path(), true);
@@ -189,7 +194,7 @@ public final class Call<T> {
             case ClientRequest.Exists _ -> WatchList.EXISTS;
             default -> WatchList.CHILDREN;
         };
-        return new Call<>(watching, valid(path), reply, list, options).reportingTo(watcher);
+        return new Call<>(watching, path, reply, list, options);
     }
 
     private Call<T> reportingTo(Watcher watcher) {
@@ -207,12 +212,17 @@ public final class Call<T> {
     }
 
     /** Reads the data of a znode that must exist. */
-    public static Call<Data> data(String path, boolean isWatching) {
+    public static Call<Data> data(String path) {
         return new Call<>(
-                new ClientRequest.GetData(bytes(path), isWatching),
+                new ClientRequest.GetData(valid(path), false),
                 path,
                 in -> new Data(array(in.readBuffer()), in.readStat()),
-                isWatching ? WatchList.DATA : null);
+                null);
+    }
+
+    /** Returns {@link #data(String)}, which is {@link #watched} if {@code isWatching} is true. */
+    public static Call<Data> data(String path, boolean isWatching) {
+        return isWatching ? data(path).watched() : data(path);
     }
 
     /**
@@ -221,7 +231,7 @@ public final class Call<T> {
      */
     public static Call<List<Optional<Data>>> dataOfAll(List<String> paths) {
         List<ClientRequest.Read> reads = new ArrayList<>(paths.size());
-        paths.forEach(path -> reads.add(new ClientRequest.GetData(bytes(path), false)));
+        paths.forEach(path -> reads.add(new ClientRequest.GetData(valid(path), false)));
         return new Call<>(new ClientRequest.MultiRead(reads), "", in -> values(in, reads.size()), null);
     }
 
@@ -233,22 +243,18 @@ public final class Call<T> {
         return values;
     }
 
-    /** Reads the Stat of a znode that must exist. A watch is set even if it does not. */
-    public static Call<Stat> exists(String path, boolean isWatching) {
-        return new Call<>(
-                new ClientRequest.Exists(bytes(path), isWatching),
-                path,
-                ReplyDecoder::readStat,
-                isWatching ? WatchList.EXISTS : null);
+    /** Reads the Stat of a znode that must exist. Its watch is set even if the znode is missing. */
+    public static Call<Stat> exists(String path) {
+        return new Call<>(new ClientRequest.Exists(valid(path), false), path, ReplyDecoder::readStat, null);
     }
 
     /** Reads the names of the children of a znode that must exist. */
-    public static Call<Children> children(String path, boolean isWatching) {
+    public static Call<Children> children(String path) {
         return new Call<>(
-                new ClientRequest.GetChildren(bytes(path), isWatching, true),
+                new ClientRequest.GetChildren(valid(path), false, true),
                 path,
                 in -> new Children(in.readList(ReplyDecoder::readString), in.readStat()),
-                isWatching ? WatchList.CHILDREN : null);
+                null);
     }
 
     /**
@@ -271,14 +277,14 @@ public final class Call<T> {
      * Reads one page of children as {@link #page(String, String, int)} does.
      *
      * @param withStats true to fill {@link Page#stats}
-     * @param isWatching true for a watch as that of {@link #children}; one on the first page covers the whole listing
+     * @param isWatching true for a {@link #watched} page; a watch on the first page covers the whole listing
      */
     public static Call<Page> page(String path, String after, int limit, boolean withStats, boolean isWatching) {
         if (limit < 1) {
             throw new IllegalArgumentException("the limit must be at least 1: " + limit);
         }
         return new Call<>(
-                new ClientRequest.ListPage(bytes(path), isWatching, bytes(after), limit, withStats),
+                new ClientRequest.ListPage(valid(path), isWatching, bytes(after), limit, withStats),
                 path,
                 in -> PageReplies.read(in, withStats),
                 isWatching ? WatchList.CHILDREN : null);
@@ -304,8 +310,9 @@ public final class Call<T> {
 
     /** Creates a znode. Its parent must exist; see {@link Client#createParents}. */
     public static Call<Created> create(String path, byte @Nullable [] data, List<AccessRule> acl, CreateOptions mode) {
+        Bytes target = valid(path, mode.isSequential() ? "0" : "");
         return write(
-                new Request.Create(bytes(path), copy(data), entries(acl), mode.mode(), mode.ttlMillis(), true),
+                new Request.Create(target, copy(data), entries(acl), mode.mode(), mode.ttlMillis(), true),
                 path,
                 (in, chroot) -> new Created(chroot.toClient(in.readString()), in.readStat()));
     }
@@ -313,7 +320,7 @@ public final class Call<T> {
     /** Creates a persistent znode with the request that ZooKeeper 3.4 knows too. Returns its path. */
     public static Call<String> createWithoutStat(String path, byte @Nullable [] data, List<AccessRule> acl) {
         return write(
-                new Request.Create(bytes(path), copy(data), entries(acl), CreateOptions.PERSISTENT.mode(), 0, false),
+                new Request.Create(valid(path), copy(data), entries(acl), CreateOptions.PERSISTENT.mode(), 0, false),
                 path,
                 (in, chroot) -> chroot.toClient(in.readString()));
     }
@@ -329,11 +336,11 @@ public final class Call<T> {
      * @param version version that the data must have, or -1 for any
      */
     public static Call<Stat> set(String path, byte @Nullable [] data, int version) {
-        return write(new Request.SetData(bytes(path), copy(data), version), path, ReplyDecoder::readStat);
+        return write(new Request.SetData(valid(path), copy(data), version), path, ReplyDecoder::readStat);
     }
 
     /** Deletes a znode, whatever its version is. */
-    public static Call<Object> delete(String path) {
+    public static Call<Void> delete(String path) {
         return delete(path, ANY_VERSION);
     }
 
@@ -342,13 +349,13 @@ public final class Call<T> {
      *
      * @param version version that the data must have, or -1 for any
      */
-    public static Call<Object> delete(String path, int version) {
-        return write(new Request.Delete(bytes(path), version), path, in -> NOTHING);
+    public static Call<Void> delete(String path, int version) {
+        return write(new Request.Delete(valid(path), version), path, Call::nothing);
     }
 
     /** Compares the version of a znode's data. Works only as a part of a multi: alone, it causes an {@link IllegalArgumentException}. */
-    public static Call<Object> check(String path, int version) {
-        return write(new Request.Check(bytes(path), version), path, in -> NOTHING);
+    public static Call<Void> check(String path, int version) {
+        return write(new Request.Check(valid(path), version), path, Call::nothing);
     }
 
     /** Creates a znode unless it exists, and returns its path. The mode must be persistent or ephemeral. See {@link Client#supports}. */
@@ -359,14 +366,14 @@ public final class Call<T> {
         }
         return write(
                 new Request.CreateIfMissing(
-                        new Request.Create(bytes(path), copy(data), entries(acl), mode.mode(), false)),
+                        new Request.Create(valid(path), copy(data), entries(acl), mode.mode(), false)),
                 path,
                 (in, chroot) -> chroot.toClient(in.readString()));
     }
 
     /** Deletes a znode, but also succeeds if it is missing, has another version, or has children. See {@link Client#supports}. */
-    public static Call<Object> tryDelete(String path, int version) {
-        return write(new Request.TryDelete(bytes(valid(path)), version), path, in -> NOTHING);
+    public static Call<Void> tryDelete(String path, int version) {
+        return write(new Request.TryDelete(valid(path), version), path, Call::nothing);
     }
 
     /**
@@ -374,32 +381,39 @@ public final class Call<T> {
      *
      * @param limit maximum number of znodes; a subtree above it, or above the limit of the server, gives {@link ServerError#NOT_EMPTY}
      */
-    public static Call<Object> deleteRecursive(String path, int limit) {
-        return write(new Request.DeleteRecursive(bytes(path), notNegative(limit)), path, in -> NOTHING);
+    public static Call<Void> deleteRecursive(String path, int limit) {
+        return write(new Request.DeleteRecursive(valid(path), notNegative(limit)), path, Call::nothing);
     }
 
     /** Fails if a znode exists. Meant as a part of a multi. See {@link Client#supports}. */
-    public static Call<Object> checkMissing(String path) {
-        return write(new Request.CheckMissing(bytes(valid(path)), -1), path, in -> NOTHING);
+    public static Call<Void> checkMissing(String path) {
+        return write(new Request.CheckMissing(valid(path), -1), path, Call::nothing);
     }
 
     /** Compares each field of a znode's Stat that is not -1 in {@code expected}. Meant as a part of a multi. See {@link Client#supports}. */
-    public static Call<Object> checkStat(String path, Stat expected) {
-        return write(new Request.CheckStat(bytes(path), -1, expected), path, in -> NOTHING);
+    public static Call<Void> checkStat(String path, Stat expected) {
+        return write(new Request.CheckStat(valid(path), -1, expected), path, Call::nothing);
     }
 
     /**
-     * Reads the children with their Stats, in one state. The caller must be allowed to read each of them. See {@link Client#supports}.
-     *
-     * @param isWatching true for a watch as that of {@link #children}, which does not see changes of the children's data
+     * Reads the children with their Stats, in one state. The caller must be allowed to read each of them. A watch does not see changes of
+     * the children's data. See {@link Client#supports}.
      */
-    public static Call<Listing> list(String path, boolean withData, boolean isWatching) {
+    public static Call<Listing> list(String path) {
+        return list(path, false);
+    }
+
+    /** Reads the children as {@link #list} does, with their data. */
+    public static Call<Listing> listWithData(String path) {
+        return list(path, true);
+    }
+
+    private static Call<Listing> list(String path, boolean withData) {
         return new Call<>(
-                new ClientRequest.ListChildren(
-                        bytes(path), isWatching, ClientRequest.ChildFilter.ALL, true, true, withData),
+                new ClientRequest.ListChildren(valid(path), false, ClientRequest.ChildFilter.ALL, true, true, withData),
                 path,
                 in -> listing(in, withData),
-                isWatching ? WatchList.CHILDREN : null);
+                null);
     }
 
     private static Listing listing(ReplyDecoder in, boolean withData) throws MalformedBytesException {
@@ -426,7 +440,7 @@ public final class Call<T> {
      */
     public static Call<List<String>> descendants(String path, int limit) {
         return new Call<>(
-                new ClientRequest.ListDescendants(bytes(path), notNegative(limit)),
+                new ClientRequest.ListDescendants(valid(path), notNegative(limit)),
                 path,
                 (in, chroot) -> chroot.toClient(in.readList(ReplyDecoder::readString)),
                 null);
@@ -442,13 +456,13 @@ public final class Call<T> {
     /** Reads an access list. */
     public static Call<AccessList> acl(String path) {
         return new Call<>(
-                new ClientRequest.GetAcl(bytes(path)), path, in -> new AccessList(rules(in), in.readStat()), null);
+                new ClientRequest.GetAcl(valid(path)), path, in -> new AccessList(rules(in), in.readStat()), null);
     }
 
     /** Reads an access list, and also whether the znode is a container or has a time to live, which its Stat hides. */
     public static Call<Attributes> attributes(String path) {
         return new Call<>(
-                new ClientRequest.GetAcl(bytes(path)),
+                new ClientRequest.GetAcl(valid(path)),
                 path,
                 in -> new Attributes(
                         rules(in), in.readStat(), in.hasMore() ? OptionalLong.of(in.readLong()) : OptionalLong.empty()),
@@ -465,12 +479,12 @@ public final class Call<T> {
      * @param version version that the access list must have, or -1 for any
      */
     public static Call<Stat> setAcl(String path, List<AccessRule> acl, int version) {
-        return write(new Request.SetAcl(bytes(path), entries(acl), version), path, ReplyDecoder::readStat);
+        return write(new Request.SetAcl(valid(path), entries(acl), version), path, ReplyDecoder::readStat);
     }
 
     /** Waits until the server has caught up with the leader. Returns the zxid that the server has reached. */
     public static Call<Long> sync(String path) {
-        return new Call<>(new ClientRequest.Sync(bytes(path)), path, ReplyDecoder::zxid, null);
+        return new Call<>(new ClientRequest.Sync(valid(path)), path, ReplyDecoder::zxid, null);
     }
 
     /** Lists the identities of this connection. */
@@ -493,31 +507,32 @@ public final class Call<T> {
 
     /** Counts the znodes below a znode. */
     public static Call<Integer> count(String path) {
-        return new Call<>(new ClientRequest.GetAllChildrenNumber(bytes(path)), path, ReplyDecoder::readInt, null);
+        return new Call<>(new ClientRequest.GetAllChildrenNumber(valid(path)), path, ReplyDecoder::readInt, null);
     }
 
     /** Adds a persistent watch for all changes of a znode and of its list of children. The znode need not exist. */
-    public static Call<Object> watch(String path, Watcher watcher) {
-        return watch(valid(path), false).reportingTo(watcher);
+    public static Call<Void> watch(String path, Watcher watcher) {
+        return watch(path).reportingTo(watcher);
+    }
+
+    /** Adds a watch as {@link #watch(String, Watcher)} does, which reports to the {@link Client.Listener}. */
+    public static Call<Void> watch(String path) {
+        return new Call<>(new ClientRequest.AddWatch(valid(path), false), path, Call::nothing, WatchList.PERSISTENT);
     }
 
     /** Adds a persistent watch for the creation, the deletion and the data of a znode and of all znodes below it. */
-    public static Call<Object> watchSubtree(String path, Watcher watcher) {
-        return watch(valid(path), true).reportingTo(watcher);
+    public static Call<Void> watchSubtree(String path, Watcher watcher) {
+        return watchSubtree(path).reportingTo(watcher);
     }
 
-    /** Adds a persistent watch that reports to the {@link Client.Listener}. */
-    public static Call<Object> watch(String path, boolean isRecursive) {
-        return new Call<>(
-                new ClientRequest.AddWatch(bytes(path), isRecursive),
-                path,
-                in -> NOTHING,
-                isRecursive ? WatchList.RECURSIVE : WatchList.PERSISTENT);
+    /** Adds a watch as {@link #watchSubtree(String, Watcher)} does, which reports to the {@link Client.Listener}. */
+    public static Call<Void> watchSubtree(String path) {
+        return new Call<>(new ClientRequest.AddWatch(valid(path), true), path, Call::nothing, WatchList.RECURSIVE);
     }
 
     /** Removes all watches of this client on a path. */
-    public static Call<Object> removeWatches(String path) {
-        return new Call<>(new ClientRequest.RemoveWatches(bytes(path), WatchKind.ANY), path, in -> NOTHING, null);
+    public static Call<Void> removeWatches(String path) {
+        return new Call<>(new ClientRequest.RemoveWatches(valid(path), WatchKind.ANY), path, Call::nothing, null);
     }
 
     /**
@@ -644,15 +659,26 @@ public final class Call<T> {
                 .toList();
     }
 
-    private static String valid(String path) {
+    @SuppressWarnings("NullAway") // Void has no other value.
+    private static Void nothing(ReplyDecoder unused) {
+        return null;
+    }
+
+    private static Bytes valid(String path) {
+        return valid(path, "");
+    }
+
+    /** @param suffix stands for what the server appends */
+    private static Bytes valid(String path, String suffix) {
         Bytes encoded = bytes(path);
         // The encoding turns half of a surrogate pair into a question mark.
-        if (!Paths.isValid(encoded) || !Paths.text(encoded).equals(path)) {
+        if (!Paths.isValid(suffix.isEmpty() ? encoded : bytes(path + suffix))
+                || !Paths.text(encoded).equals(path)) {
             throw new IllegalArgumentException(
                     "\"" + path + "\" is not a valid path: it must begin with a slash, and"
                             + " have no slash at its end, no name that is empty, . or .., and no character that ZooKeeper forbids");
         }
-        return path;
+        return encoded;
     }
 
     private static Bytes bytes(String text) {

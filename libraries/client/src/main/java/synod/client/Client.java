@@ -33,8 +33,8 @@ import synod.wire.zookeeper.KeeperFlag;
  * learned their news. They may block, throw and use the client: none of that stops the pings. As in Apache's client, {@link #call} does not
  * wait for them, so it can show a change whose watcher has not run yet. A change of the state overtakes a slow callback; see {@link Listener}.
  *
- * <p><b>Chroot.</b> If the {@link Servers} have one, all paths of calls, replies, errors and events are relative to it. A path that does
- * not begin with a slash then causes an {@link IllegalArgumentException}. Apache's client leaves the chroot in three places, and this one
+ * <p><b>Chroot.</b> If the {@link Servers} have one, all paths of calls, replies, errors and events are relative to it.
+ * Apache's client leaves the chroot in three places, and this one
  * does not: in the list of ephemeral znodes, in the paths that a multi returns, and for a sequential znode with the path {@code /}.
  */
 public final class Client implements AutoCloseable {
@@ -61,7 +61,7 @@ public final class Client implements AutoCloseable {
     /** Receives the changes of the state, and the events of watches without a {@link Watcher}. */
     @FunctionalInterface
     public interface Listener {
-        /** Called when a watch has fired that was set with {@code isWatching}. It runs as {@link Watcher#onEvent} does. */
+        /** Called when a watch has fired that has no {@link Watcher}. It runs as {@link Watcher#onEvent} does. */
         default void onEvent(Event event) {}
 
         /**
@@ -213,12 +213,12 @@ public final class Client implements AutoCloseable {
         return children(path, false);
     }
 
-    /**
-     * Reads the names of all children as {@link #children(String)} does.
-     *
-     * @param isWatching true for a watch that reports to the listener, and covers the whole listing
-     */
-    public Call.Children children(String path, boolean isWatching) throws InterruptedException {
+    /** Reads the names of all children as {@link #children} does, with a watch that covers them all and reports to the listener. */
+    public Call.Children watchChildren(String path) throws InterruptedException {
+        return children(path, true);
+    }
+
+    private Call.Children children(String path, boolean isWatching) throws InterruptedException {
         Call.Page first = call(Call.page(path, "", Integer.MAX_VALUE, false, isWatching));
         List<String> names = new ArrayList<>(first.names());
         for (String after = first.next(); after != null; ) {
@@ -240,7 +240,7 @@ public final class Client implements AutoCloseable {
             return true;
         }
         try {
-            byte[] bits = execute(Call.data(KeeperFlag.PATH, false)).data();
+            byte[] bits = execute(Call.data(KeeperFlag.PATH)).data();
             return bits != null && KeeperFlag.decode(Bytes.wrap(bits)).containsAll(needed);
         } catch (ServerErrorException e) {
             if (e.code() == ServerError.NO_NODE || e.code() == ServerError.NO_AUTH) {

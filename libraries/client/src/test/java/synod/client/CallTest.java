@@ -2,47 +2,50 @@ package synod.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests and watches of the client. {@code RequestEncoderTest} checks the bytes of each request. */
 final class CallTest {
     private static final Watcher IGNORING = _ -> {};
+    private static final Duration TTL = Duration.ofMillis(9);
 
-    @ParameterizedTest
-    @CsvSource({
-        "false, false, false, 0, 15, 0",
-        "true, false, false, 0, 15, 1",
-        "false, true, false, 0, 15, 2",
-        "true, true, false, 0, 15, 3",
-        "false, false, true, 0, 19, 4",
-        "false, false, false, 9, 21, 5",
-        "false, true, false, 9, 21, 6"
-    })
-    void sendsCreateOptionsAsTypeAndFlags(boolean e, boolean s, boolean c, long ttl, int type, int flags) {
-        Call<?> call = Call.create("/a", null, List.of(), new CreateOptions(e, s, c, ttl));
-        String frame = HexFormat.of().formatHex(call.frame(1));
-        assertThat(frame.substring(8)).startsWith(String.format("%08x%08x", 1, type));
-        String tail = String.format("%08x", flags) + (ttl == 0 ? "" : String.format("%016x", ttl));
-        assertThat(frame).endsWith("ffffffff" + "00000000" + tail);
+    static List<Arguments> kinds() {
+        return List.of(
+                arguments(CreateOptions.PERSISTENT, 15, 0),
+                arguments(CreateOptions.EPHEMERAL, 15, 1),
+                arguments(CreateOptions.PERSISTENT_SEQUENTIAL, 15, 2),
+                arguments(CreateOptions.EPHEMERAL_SEQUENTIAL, 15, 3),
+                arguments(CreateOptions.CONTAINER, 19, 4),
+                arguments(CreateOptions.PERSISTENT.withTtl(TTL), 21, 5),
+                arguments(CreateOptions.PERSISTENT_SEQUENTIAL.withTtl(TTL), 21, 6));
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "true, false, true, 0",
-        "true, false, false, 5",
-        "false, false, true, 5",
-        "false, true, true, 0",
-        "false, false, false, -1"
-    })
-    void refusesContradictoryOptions(boolean e, boolean s, boolean c, long ttl) {
-        assertThatThrownBy(() -> new CreateOptions(e, s, c, ttl)).isInstanceOf(IllegalArgumentException.class);
+    @MethodSource("kinds")
+    void sendsCreateOptionsAsTypeAndFlags(CreateOptions kind, int type, int flags) {
+        Call<?> call = Call.create("/a", null, List.of(), kind);
+        String frame = HexFormat.of().formatHex(call.frame(1));
+        assertThat(frame.substring(8)).startsWith(String.format("%08x%08x", 1, type));
+        String tail = String.format("%08x", flags) + (type == 21 ? String.format("%016x", TTL.toMillis()) : "");
+        assertThat(frame).endsWith("ffffffff" + "00000000" + tail);
+    }
+
+    @Test
+    void onlyAPersistentZnodeHasATimeToLive() {
+        assertThatThrownBy(() -> CreateOptions.EPHEMERAL.withTtl(TTL)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> CreateOptions.CONTAINER.withTtl(TTL)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> CreateOptions.PERSISTENT.withTtl(Duration.ZERO))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -59,20 +62,42 @@ final class CallTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "/a/", "/a//b", "/a/..", "/a\0", "/a\ud800"})
-    void refusesInvalidPathsThatWouldPassAsMissing(String path) {
+    void refusesInvalidPaths(String path) {
         List<Function<String, Call<?>>> calls = List.of(
                 Call::read,
                 Call::stat,
                 Call::childNames,
+                Call::data,
+                Call::exists,
+                Call::children,
+                Call::list,
+                Call::acl,
+                Call::count,
+                Call::sync,
+                Call::delete,
+                Call::removeWatches,
+                each -> Call.page(each, "", 1),
+                each -> Call.set(each, null),
+                each -> Call.deleteRecursive(each, 1),
+                each -> Call.create(each, null, AccessRule.OPEN, CreateOptions.PERSISTENT),
                 Call::checkMissing,
                 each -> Call.tryDelete(each, -1),
                 each -> Call.watch(each, IGNORING),
                 each -> Call.watchSubtree(each, IGNORING),
-                each -> Call.exists(each, false).watchedBy(IGNORING));
+                each -> Call.exists(each).watchedBy(IGNORING));
         for (Function<String, Call<?>> call : calls) {
             assertThatThrownBy(() -> call.apply(path)).isInstanceOf(IllegalArgumentException.class);
             assertThat(call.apply("/").path()).isEqualTo("/");
         }
+    }
+
+    @Test
+    void onlyTheNameOfASequentialZnodeCanBeEmpty() {
+        assertThat(Call.create("/a/", null, AccessRule.OPEN, CreateOptions.PERSISTENT_SEQUENTIAL)
+                        .path())
+                .isEqualTo("/a/");
+        assertThatThrownBy(() -> Call.create("/a//", null, AccessRule.OPEN, CreateOptions.PERSISTENT_SEQUENTIAL))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

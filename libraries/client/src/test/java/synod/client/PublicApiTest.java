@@ -29,7 +29,7 @@ final class PublicApiTest {
         }
         assertThat(signatures)
                 .isNotEmpty()
-                .noneMatch(text -> text.matches(".*synod\\.(wire|kernel|client\\.internal|client\\.text)\\..*"));
+                .noneMatch(text -> text.matches(".*synod\\.(wire|kernel|client\\.internal)\\..*"));
     }
 
     private static void collect(Class<?> type, List<String> signatures) {

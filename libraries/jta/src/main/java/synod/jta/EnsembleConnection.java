@@ -89,8 +89,8 @@ final class EnsembleConnection implements RegistryConnection, Client.Listener {
         List<AccessRule> acl = isKnown ? List.of(CREATOR) : AccessRule.OPEN;
         createIfMissing(realm, acl, CreateOptions.PERSISTENT);
         createIfMissing(realm + "/" + Long.toHexString(client.sessionId()), acl, CreateOptions.EPHEMERAL);
-        client.call(Call.children(realm, false));
-        client.call(Call.watch(realm, false));
+        client.call(Call.children(realm));
+        client.call(Call.watch(realm));
     }
 
     private void createIfMissing(String path, List<AccessRule> acl, CreateOptions mode) throws InterruptedException {

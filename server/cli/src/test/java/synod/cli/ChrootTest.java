@@ -87,7 +87,7 @@ final class ChrootTest {
                 application + "/job/" + "f".repeat(32) + "__lock__",
                 null,
                 AccessRule.OPEN,
-                new CreateOptions(true, true, false, 0)));
+                CreateOptions.EPHEMERAL_SEQUENTIAL));
         return JsonText.hex(client.sessionId());
     }
 

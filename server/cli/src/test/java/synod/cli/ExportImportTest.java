@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,8 +37,8 @@ import synod.tree.Lifetime;
 @Tag("full")
 @Timeout(300)
 final class ExportImportTest {
-    private static final CreateOptions EPHEMERAL = new CreateOptions(true, false, false, 0);
-    private static final CreateOptions CONTAINER = new CreateOptions(false, false, true, 0);
+    private static final CreateOptions EPHEMERAL = CreateOptions.EPHEMERAL;
+    private static final CreateOptions CONTAINER = CreateOptions.CONTAINER;
     private static final long TTL_MILLIS = 86_400_000;
 
     @TempDir
@@ -290,8 +291,11 @@ final class ExportImportTest {
             client.call(create("/app"));
             client.call(Call.create("/app/box", null, AccessRule.OPEN, CONTAINER));
             client.call(create("/app/box/plain"));
-            client.call(
-                    Call.create("/app/ttl", null, AccessRule.OPEN, new CreateOptions(false, false, false, TTL_MILLIS)));
+            client.call(Call.create(
+                    "/app/ttl",
+                    null,
+                    AccessRule.OPEN,
+                    CreateOptions.PERSISTENT.withTtl(Duration.ofMillis(TTL_MILLIS))));
             String export = done("export /app");
             Path file = file(export);
             done("delete -r /app");
@@ -312,7 +316,7 @@ final class ExportImportTest {
                 CommandRun refused = run("import " + file + " --apply");
                 assertThat(refused.text()).contains("extendedTypesEnabled");
                 assertThat(refused.code()).isOne();
-                assertThat(withoutTtl.children("/", false).names()).doesNotContain("app");
+                assertThat(withoutTtl.children("/").names()).doesNotContain("app");
             }
         }
     }

@@ -99,8 +99,7 @@ final class LargeTreesTest {
     void directoryAboveTheReplyLimitCanBeListedMeasuredAndDeleted() throws Exception {
         try (Client client = start("synod.memory.budgetMiB=256")) {
             create(client, Stream.concat(Stream.of("/a"), family("/a/wide", "x".repeat(1_200), 12_000)));
-            assertThatThrownBy(() -> client.call(Call.children("/a/wide", false)))
-                    .hasMessageContaining("MarshallingError");
+            assertThatThrownBy(() -> client.call(Call.children("/a/wide"))).hasMessageContaining("MarshallingError");
 
             List<String> names = lines("ls /a/wide");
             assertThat(names.size()).isEqualTo(12_000);

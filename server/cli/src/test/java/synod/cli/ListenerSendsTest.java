@@ -81,7 +81,7 @@ final class ListenerSendsTest {
                     client.call(create(PagedListing.PATH));
                 }
                 client.call(create("/a"));
-                client.call(Call.children("/a", true));
+                client.call(Call.children("/a").watched());
                 CompletableFuture<?> created = client.send(create("/a/first"));
                 Call.Page page = Client.await(
                         Client.await(lister.page, Duration.ofMillis(WAIT_MILLIS)), Duration.ofMillis(WAIT_MILLIS));

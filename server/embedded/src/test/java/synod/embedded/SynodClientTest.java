@@ -280,7 +280,7 @@ final class SynodClientTest {
         client.call(create("/a"));
         server.pause();
         // This is more than the buffers of the sockets hold.
-        List<Call<Object>> large = Collections.nCopies(40, Call.check("/" + "x".repeat(1_000_000), -1));
+        List<Call<Void>> large = Collections.nCopies(40, Call.check("/" + "x".repeat(1_000_000), -1));
         FutureTask<Object> task = new FutureTask<>(() -> {
             client.sendAll(
                     large.stream().map(check -> Call.multi(List.of(check))).toList());

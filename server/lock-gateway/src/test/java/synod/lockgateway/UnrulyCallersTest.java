@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -195,6 +196,23 @@ class UnrulyCallersTest {
         assertThat(patient.outcome()).isEmpty();
         assertThat(other.acquire("taken").isHeld()).isTrue();
         assertThat(client.isHeld(kept.sequencer())).isTrue();
+    }
+
+    /** If each withdrawal waited for the reply to the one before, a queue of interrupted waiters would block the lock for long. */
+    @Test
+    void interruptedWaitersLeaveTheQueueTogether() throws Exception {
+        other.acquire("taken");
+        List<Caller> waiters = Stream.generate(() -> new Caller(() -> client.acquire("taken")))
+                .limit(20)
+                .toList();
+        Await.until(() -> other.locks().locks().getFirst().queue().size() == waiters.size());
+        link.replies().hold(true);
+        for (Caller waiter : waiters) {
+            waiter.assertEndsWithInterrupt();
+        }
+
+        Await.until(() -> other.locks().locks().getFirst().queue().isEmpty());
+        assertThat(client.state()).isEqualTo(State.SAFE);
     }
 
     /** An interrupt is how a leader learns that it must stop. */

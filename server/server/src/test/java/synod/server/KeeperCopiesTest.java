@@ -51,7 +51,7 @@ final class KeeperCopiesTest extends ShippingTestCase {
         for (String path : List.of("/app", "/app", "/app/a", "/app/a/b", "/app/c")) {
             client.call(ifMissing(path));
         }
-        Stat last = client.call(Call.exists("/app/c", false));
+        Stat last = client.call(Call.exists("/app/c"));
         client.call(Call.tryDelete("/app/a", -1));
         client.call(Call.multi(List.of(Call.checkStat("/app/c", last), Call.tryDelete("/app/c", -1))));
         client.call(Call.deleteRecursive("/app/c", 1));
@@ -68,7 +68,7 @@ final class KeeperCopiesTest extends ShippingTestCase {
     private static void assertSameApp(Client one, Client other) throws InterruptedException {
         assertThat(other.call(Call.descendants("/app", 9))).containsExactlyInAnyOrder("/app/a", "/app/end");
         for (String path : List.of("/app", "/app/a", "/app/end")) {
-            assertThat(other.call(Call.exists(path, false))).as(path).isEqualTo(one.call(Call.exists(path, false)));
+            assertThat(other.call(Call.exists(path))).as(path).isEqualTo(one.call(Call.exists(path)));
         }
     }
 

@@ -65,9 +65,8 @@ final class KeeperExtensionsTest extends ServersTestCase {
                 assertThat(client.call(create(path))).isEqualTo(path);
             }
             assertThat(client.call(Call.descendants("/", 9))).containsExactly("/a", "/a/b");
-            Call.Child child =
-                    client.call(Call.list("/", true, false)).children().get(0);
-            Stat stat = client.call(Call.exists("/a", false));
+            Call.Child child = client.call(Call.listWithData("/")).children().get(0);
+            Stat stat = client.call(Call.exists("/a"));
             assertThat(child.name()).isEqualTo("a");
             assertThat(child.stat()).isEqualTo(stat);
             assertThat(child.data()).containsExactly(7);

@@ -258,8 +258,7 @@ final class MirrorLinkTest extends ShippingTestCase {
         String prefix = "/app/" + "n".repeat(1_000);
         for (int first = 0; first < 20_000; first += 500) {
             owner.call(Call.multi(IntStream.range(first, first + 500)
-                    .<Call<?>>mapToObj(i ->
-                            Call.create(prefix + i, null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)))
+                    .<Call<?>>mapToObj(i -> Call.create(prefix + i, null, AccessRule.OPEN, CreateOptions.EPHEMERAL))
                     .toList()));
         }
         String add = "mirror_add?name=main&from=127.0.0.1:" + ports(source).adminPort();
@@ -276,8 +275,8 @@ final class MirrorLinkTest extends ShippingTestCase {
         assertThat(command(mirror, add)).isEqualTo("null");
         assertThat(readAfterSync(mirror, "/app")).isEqualTo("later");
         assertThat(get(mirror, "/commands/mirrors")).contains("\"ephemerals\" : 0");
-        assertThat(client(mirror).call(Call.exists("/app", false)))
-                .isEqualTo(client(source).call(Call.exists("/app", false)));
+        assertThat(client(mirror).call(Call.exists("/app")))
+                .isEqualTo(client(source).call(Call.exists("/app")));
     }
 
     @Test

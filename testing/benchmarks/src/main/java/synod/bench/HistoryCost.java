@@ -173,7 +173,7 @@ public final class HistoryCost {
             }
             double[] millis = new double[UNDO_ROUNDS];
             for (int round = -UNDO_WARM_UPS; round < UNDO_ROUNDS; round++) {
-                long zxid = client.call(Call.exists("/tree", false)).pzxid();
+                long zxid = client.call(Call.exists("/tree")).pzxid();
                 client.call(multi(0, znodes / DELETES, path -> Call.delete(path, -1)));
                 long began = System.nanoTime();
                 restore(port, zxid);

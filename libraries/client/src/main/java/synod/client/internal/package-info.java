@@ -1,6 +1,6 @@
 /**
- * Code that Synod's clients, commands and servers share: logins with SASL, and four-letter commands. It is not part of the client's API, and
- * can change in any release.
+ * Code that Synod's clients, commands and servers share for logins with SASL. This package and those below it are not part of the
+ * client's API, and can change in any release.
  *
  * <p>Rules: messages never contain a secret.
  *

@@ -3,8 +3,8 @@ package synod.client.tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import synod.client.text.TypedText;
-import synod.client.text.UnreadableTextException;
+import synod.client.internal.text.TypedText;
+import synod.client.internal.text.UnreadableTextException;
 
 /**
  * Password of a key store: a text, or a file that is read whenever the store is opened. {@link #toString} does not contain

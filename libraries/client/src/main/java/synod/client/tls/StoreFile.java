@@ -13,8 +13,8 @@ import java.security.UnrecoverableKeyException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.List;
-import synod.client.text.TypedText;
-import synod.client.text.UnreadableTextException;
+import synod.client.internal.text.TypedText;
+import synod.client.internal.text.UnreadableTextException;
 
 /**
  * File with a key store or a trust store.

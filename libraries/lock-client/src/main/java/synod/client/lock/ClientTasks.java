@@ -1,27 +1,43 @@
 package synod.client.lock;
 
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A thread of a client that calls listeners, or that finishes calls for which the caller does not wait. */
+/** Threads of a client that call listeners, or that finish calls for which the caller does not wait. */
 final class ClientTasks implements AutoCloseable {
     /** Work that may call the master. */
     interface Task {
         void run() throws InterruptedException;
     }
 
-    private final ExecutorService thread;
+    private final ThreadPoolExecutor threads;
 
+    /** Creates one thread, which runs the tasks in their order. */
     ClientTasks(String name) {
+        this(1, task -> daemon(task, name));
+    }
+
+    private ClientTasks(int count, ThreadFactory factory) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        thread = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
-            Thread created = daemon(task, name);
+        threads = new ThreadPoolExecutor(count, count, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
+            Thread created = factory.newThread(task);
             created.setContextClassLoader(loader);
             return created;
         });
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Creates virtual threads that run up to {@code count} tasks at the same time, in any order. */
+    static ClientTasks concurrent(String name, int count) {
+        return new ClientTasks(
+                count,
+                Thread.ofVirtual()
+                        .name(name)
+                        .inheritInheritableThreadLocals(false)
+                        .factory());
     }
 
     /** Returns a thread without the inheritable thread-local variables of the caller, because it also works for others. */
@@ -31,10 +47,10 @@ final class ClientTasks implements AutoCloseable {
         return thread;
     }
 
-    /** Runs a task after all earlier ones. Unexpected failures go to the handler for uncaught exceptions. */
+    /** Queues a task. Unexpected failures go to the handler for uncaught exceptions. */
     void add(Task task) {
         try {
-            thread.execute(() -> run(task));
+            threads.execute(() -> run(task));
         } catch (RejectedExecutionException e) {
             // The client is closed, and so is the session with its locks.
         }
@@ -50,9 +66,9 @@ final class ClientTasks implements AutoCloseable {
         }
     }
 
-    /** Ends the thread after the waiting tasks. */
+    /** Ends the threads after the waiting tasks. */
     @Override
     public void close() {
-        thread.shutdown();
+        threads.shutdown();
     }
 }

@@ -77,8 +77,8 @@ public final class LockClient implements AutoCloseable {
 
     private final ClientTasks background = new ClientTasks("synod-lock-events");
 
-    /** Releases locks. A listener may wait for that. */
-    private final ClientTasks releases = new ClientTasks("synod-lock-releases");
+    /** Releases locks, for which a listener may wait. Many waiters can give up at once, and their releases then share an fsync. */
+    private final ClientTasks releases = ClientTasks.concurrent("synod-lock-releases", 128);
 
     /** Closes nodes. That can wait for the cache of a failed client, which must not delay a release. */
     private final ClientTasks closings = new ClientTasks("synod-lock-nodes");

@@ -11,7 +11,7 @@ import synod.cli.client.ServerOption;
 import synod.cli.client.ServerPorts;
 import synod.cli.client.TlsOptions;
 import synod.client.Servers;
-import synod.client.text.FourLetterCommand;
+import synod.client.internal.text.FourLetterCommand;
 import synod.server.config.AdminSettings;
 
 /**

@@ -20,7 +20,7 @@ import synod.cli.client.TlsOptions;
 import synod.cli.client.UsageException;
 import synod.client.Servers;
 import synod.client.Transport;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 
 /** Options for the HTTP ports of any number of servers: the client ports from which to find them, the login and TLS. */
 public final class AdminLogin {

@@ -17,7 +17,7 @@ import synod.cli.client.LocalEnsemble;
 import synod.cli.client.ServerOption;
 import synod.cli.client.UsageException;
 import synod.cli.output.JsonOption;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.server.api.JsonObject;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;

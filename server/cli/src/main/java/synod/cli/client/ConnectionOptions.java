@@ -14,7 +14,7 @@ import synod.client.Auth;
 import synod.client.Client;
 import synod.client.Servers;
 import synod.client.Transport;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.server.security.JaasFile;
 import synod.server.security.SaslConfigurationException;
 

@@ -236,7 +236,7 @@ public final class Explanation {
 
     private Lookup look(String path) throws InterruptedException {
         try {
-            return new Lookup(client.call(Call.exists(path, false)), true);
+            return new Lookup(client.call(Call.exists(path)), true);
         } catch (ServerErrorException e) {
             return new Lookup(null, e.code() == ServerError.NO_NODE);
         } catch (NotConnectedException e) {

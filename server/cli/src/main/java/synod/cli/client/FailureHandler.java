@@ -13,7 +13,7 @@ import synod.cli.output.Printer;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
-import synod.client.text.UnreadableTextException;
+import synod.client.internal.text.UnreadableTextException;
 import synod.server.json.Json;
 
 /** Reports the failure of a command, and determines the exit code. */

@@ -23,9 +23,8 @@ public final class GuardList {
     /** Returns the lock of each guarded path, in the order of the paths. */
     public static Map<String, String> of(Client client) throws InterruptedException {
         Map<String, String> guards = new TreeMap<>();
-        for (String name : read(client, Call.children(ROOT, false))
-                .map(Call.Children::names)
-                .orElse(List.of())) {
+        for (String name :
+                read(client, Call.children(ROOT)).map(Call.Children::names).orElse(List.of())) {
             Bytes subtree = Guards.subject(Paths.of(ROOT + "/" + name));
             if (subtree != null) {
                 read(client, Call.data(ROOT + "/" + name, false))

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import synod.client.Servers;
 import synod.client.Transport;
-import synod.client.text.FourLetterCommand;
+import synod.client.internal.text.FourLetterCommand;
 import synod.replica.wire.peer.ClusterId;
 import synod.server.http.ClientAtHttpPort;
 import synod.server.state.HealthPages;

@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import synod.client.text.TypedText;
-import synod.client.text.UnreadableTextException;
+import synod.client.internal.text.TypedText;
+import synod.client.internal.text.UnreadableTextException;
 
 /** Environment variables of a container. An empty variable counts as not set. {@code NAME_FILE} names a file with the value. */
 final class ImageVariables {

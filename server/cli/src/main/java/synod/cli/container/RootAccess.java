@@ -59,7 +59,7 @@ final class RootAccess {
             throws InterruptedException {
         try {
             client.call(Call.sync(path));
-            if (client.call(Call.exists(path, false)).aversion() > 0) {
+            if (client.call(Call.exists(path)).aversion() > 0) {
                 return false;
             }
             client.call(Call.setAcl(path, rules, -1));

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.tree.Paths;
 
 /** The options and values of one command of {@code zkCli.sh}. Options may stand anywhere before a word {@code --}. */
 final class ZkCliArguments {
@@ -117,7 +118,7 @@ final class ZkCliArguments {
         return checkedPath(value(0));
     }
 
-    /** Refuses the usual mistakes. The server finds the others. */
+    /** Refuses an invalid path as ZooKeeper's client does, which goes on with the next command. */
     static String checkedPath(String path) {
         if (!path.startsWith("/")) {
             throw new ZkCliException("Path must start with / character");
@@ -128,6 +129,10 @@ final class ZkCliArguments {
         if (path.contains("//")) {
             throw new ZkCliException("Invalid path string \"" + path + "\" caused by empty node name specified @"
                     + (path.indexOf("//") + 1));
+        }
+        if (!Paths.isValid(Paths.of(path))) {
+            throw new ZkCliException(
+                    "Invalid path string \"" + path + "\" caused by a relative path or an invalid character");
         }
         return path;
     }

@@ -94,7 +94,7 @@ final class ZkCliCommands {
         if (arguments.count() != 1 || !(isRecursive || "PERSISTENT".equalsIgnoreCase(mode))) {
             throw arguments.wrongUse();
         }
-        client.call(Call.watch(arguments.path(), isRecursive));
+        client.call(isRecursive ? Call.watchSubtree(arguments.path()) : Call.watch(arguments.path()));
     }
 
     private void addAuth(ZkCliArguments arguments) throws InterruptedException {

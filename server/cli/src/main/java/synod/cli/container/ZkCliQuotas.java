@@ -121,7 +121,7 @@ record ZkCliQuotas(ZkCliZnodes znodes) {
 
     private boolean exists(String path) throws InterruptedException {
         try {
-            znodes.client().call(Call.exists(path, false));
+            znodes.client().call(Call.exists(path));
             return true;
         } catch (ServerErrorException e) {
             if (e.code() != ServerError.NO_NODE) {

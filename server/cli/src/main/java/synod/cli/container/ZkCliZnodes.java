@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import synod.cli.client.CreateFlags;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
@@ -48,7 +49,7 @@ record ZkCliZnodes(Client client, PrintStream out, PrintStream err) {
             throw new ZkCliException("-t needs a positive number of milliseconds");
         }
         try {
-            return new CreateOptions(
+            return CreateFlags.options(
                     arguments.has("e"), arguments.has("s"), arguments.has("c"), ttl == null ? 0 : Long.parseLong(ttl));
         } catch (IllegalArgumentException e) {
             throw new ZkCliException(String.valueOf(e.getMessage()));
@@ -105,7 +106,8 @@ record ZkCliZnodes(Client client, PrintStream out, PrintStream err) {
     }
 
     void stat(ZkCliArguments arguments) throws InterruptedException {
-        print(client.call(Call.exists(arguments.path(), isWatching(arguments))));
+        Call<Stat> read = Call.exists(arguments.path());
+        print(client.call(isWatching(arguments) ? read.watched() : read));
     }
 
     void ls(ZkCliArguments arguments) throws InterruptedException {
@@ -113,7 +115,7 @@ record ZkCliZnodes(Client client, PrintStream out, PrintStream err) {
         if (arguments.has("R")) {
             walk(arguments.path(), isWatching, out::println);
         } else {
-            Call.Children children = client.children(arguments.path(), isWatching);
+            Call.Children children = list(arguments.path(), isWatching);
             out.println(new TreeSet<>(children.names()));
             printIfAsked(arguments, children.stat());
         }
@@ -133,11 +135,15 @@ record ZkCliZnodes(Client client, PrintStream out, PrintStream err) {
         }
     }
 
+    private Call.Children list(String path, boolean isWatching) throws InterruptedException {
+        return isWatching ? client.watchChildren(path) : client.children(path);
+    }
+
     /** Returns the paths of the children; none if the znode does not exist. */
     TreeSet<String> children(String path, boolean isWatching) throws InterruptedException {
         TreeSet<String> paths = new TreeSet<>();
         try {
-            for (String name : client.children(path, isWatching).names()) {
+            for (String name : list(path, isWatching).names()) {
                 paths.add((path.equals("/") ? "" : path) + "/" + name);
             }
         } catch (ServerErrorException e) {
@@ -163,7 +169,7 @@ record ZkCliZnodes(Client client, PrintStream out, PrintStream err) {
         }
         int size = option == null ? 1_000 : Integer.parseInt(option);
         List<String> paths = new ArrayList<>(List.of(arguments.path()));
-        client.call(Call.exists(arguments.path(), false));
+        client.call(Call.exists(arguments.path()));
         for (int i = 0; i < paths.size(); i++) {
             paths.addAll(children(paths.get(i), false));
         }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.service.JavaWords;
 import synod.cli.service.PackageLayout;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 
 /**
  * Finds the environment and the working directory with which a server of this machine will start next. The variables of the running

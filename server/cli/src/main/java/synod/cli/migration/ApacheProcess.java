@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.cli.service.JavaWords;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.server.config.ReleaseDefaults;
 
 /**

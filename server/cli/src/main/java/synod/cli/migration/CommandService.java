@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 
 /** Stops and starts the products with the operator's commands. Without commands for Synod, it runs Synod as a daemon. */
 final class CommandService implements ServiceControl {

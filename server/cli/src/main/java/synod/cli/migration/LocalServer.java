@@ -12,7 +12,7 @@ import synod.cli.client.ConnectionOptions;
 import synod.cli.client.ServerOption;
 import synod.client.Servers;
 import synod.client.Transport;
-import synod.client.text.FourLetterCommand;
+import synod.client.internal.text.FourLetterCommand;
 import synod.feature.migration.FolderRequests;
 import synod.kernel.JsonPart;
 import synod.server.data.DataFolder;

@@ -12,7 +12,7 @@ import synod.client.Client;
 import synod.client.NotConnectedException;
 import synod.client.Servers;
 import synod.client.Transport;
-import synod.client.text.FourLetterCommand;
+import synod.client.internal.text.FourLetterCommand;
 import synod.feature.migration.LiveServer;
 import synod.kernel.JsonPart;
 import synod.server.json.JsonReader;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.client.StateFolder;
 import synod.cli.client.UsageException;
 import synod.cli.service.JavaWords;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.server.files.DurableFile;
 
 /**

@@ -100,7 +100,7 @@ final class TakeoverLock implements AutoCloseable {
 
     private static @Nullable Stat owner(Client client) throws InterruptedException {
         try {
-            return client.call(Call.exists(PATH, false));
+            return client.call(Call.exists(PATH));
         } catch (ServerErrorException e) {
             if (e.code() == ServerError.NO_NODE) {
                 return null;

@@ -85,7 +85,7 @@ final class ZnodeReader implements LiveComparison.Source {
     private void complete(List<Found> group, View[] views) throws InterruptedException {
         List<Call<Call.Children>> listings = group.stream()
                 .filter(Found::hasChildren)
-                .map(found -> Call.children(found.path, false))
+                .map(found -> Call.children(found.path))
                 .toList();
         List<CompletableFuture<Call.Children>> children = client.sendAll(listings);
         List<CompletableFuture<Call.Data>> values =
@@ -113,7 +113,7 @@ final class ZnodeReader implements LiveComparison.Source {
             if (e.code() != ServerError.MARSHALLING_ERROR) {
                 throw e;
             }
-            return client.children(path, false).names();
+            return client.children(path).names();
         }
     }
 

@@ -170,8 +170,8 @@ public final class WriteBack {
         List<String> tops = children(old, "/");
         boolean isRelated = tops.isEmpty();
         for (String path : tops) {
-            Stat one = orNull(old.send(Call.exists(path, false)));
-            Stat other = orNull(synod.send(Call.exists(path, false)));
+            Stat one = orNull(old.send(Call.exists(path)));
+            Stat other = orNull(synod.send(Call.exists(path)));
             isRelated |= one != null && other != null && one.czxid() == other.czxid() && one.ctime() == other.ctime();
         }
         if (!isRelated) {
@@ -425,7 +425,7 @@ public final class WriteBack {
         List<Write> pair = List.of(
                 new Write(Call.createWithoutStat(child, null, AccessRule.OPEN), child.length(), null),
                 new Write(Call.delete(child, -1), child.length(), null));
-        for (long left = wanted - counter(old.call(Call.exists(parent, false))); left > 0; ) {
+        for (long left = wanted - counter(old.call(Call.exists(parent))); left > 0; ) {
             // The pairs fit into one multi, so the child is never visible.
             int pairs = (int) Math.min(left, Math.min(MULTI_PARTS, MULTI_BYTES / child.length()) / 2);
             commit(
@@ -495,7 +495,7 @@ public final class WriteBack {
 
     private static List<String> children(Client client, String parent) throws InterruptedException {
         try {
-            return client.children(parent, false).names().stream()
+            return client.children(parent).names().stream()
                     .map(name -> child(parent, name))
                     .filter(path -> !isReserved(path))
                     .toList();

@@ -245,7 +245,7 @@ final class WriteBackVerb implements Callable<Integer> {
         while (true) {
             try {
                 if (changed.takeIncomplete() || System.nanoTime() - comparedAt > COMPARE_EVERY.toNanos()) {
-                    synod.call(Call.watch("/", true));
+                    synod.call(Call.watchSubtree("/"));
                     reportClosed(compareAll(writeBack));
                     comparedAt = System.nanoTime();
                 }

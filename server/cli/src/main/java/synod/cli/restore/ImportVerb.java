@@ -16,8 +16,8 @@ import synod.cli.client.InputLimit;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
-import synod.client.text.TypedText;
-import synod.client.text.UnreadableTextException;
+import synod.client.internal.text.TypedText;
+import synod.client.internal.text.UnreadableTextException;
 import synod.service.zookeeper.restore.SavedZnode;
 
 /** Implements {@code import}, which writes the text of {@code export} to an ensemble. */

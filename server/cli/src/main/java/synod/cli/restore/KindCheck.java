@@ -1,5 +1,6 @@
 package synod.cli.restore;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,8 @@ record KindCheck(VerbContext context, Map<String, SavedZnode> saved, boolean has
             if (first != null) {
                 // A server checks the kind before it refuses the empty ACL, so this request never creates a znode.
                 context.client()
-                        .call(Call.create(first.path(), null, List.of(), new CreateOptions(false, false, false, 1)));
+                        .call(Call.create(
+                                first.path(), null, List.of(), CreateOptions.PERSISTENT.withTtl(Duration.ofMillis(1))));
             }
         } catch (ServerErrorException e) {
             if (e.code() == ServerError.UNIMPLEMENTED) {

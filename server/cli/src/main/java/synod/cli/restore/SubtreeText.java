@@ -13,7 +13,7 @@ import synod.cli.client.ShellPaths;
 import synod.cli.client.UsageException;
 import synod.cli.output.JsonText;
 import synod.client.AccessRule;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.kernel.Bytes;
 import synod.server.json.Json;
 import synod.server.json.JsonReader;

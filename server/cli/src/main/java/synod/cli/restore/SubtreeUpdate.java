@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminException;
+import synod.cli.client.CreateFlags;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
@@ -22,7 +23,6 @@ import synod.cli.znodes.Progress;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
-import synod.client.CreateOptions;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.kernel.Bytes;
@@ -202,7 +202,7 @@ final class SubtreeUpdate {
         String parent = RestorePlan.parentOf(root);
         try {
             if (!parent.equals(root)) {
-                client.call(Call.exists(parent, false));
+                client.call(Call.exists(parent));
             }
         } catch (ServerErrorException e) {
             if (e.code() == ServerError.NO_NODE) {
@@ -223,7 +223,7 @@ final class SubtreeUpdate {
         List<String> names = List.of();
         try {
             if (!changes.isEmpty() && context.servers().chroot().isEmpty()) {
-                names = client.children(parent, false).names();
+                names = client.children(parent).names();
             }
         } catch (ServerErrorException e) {
             if (e.code() != ServerError.NO_NODE && e.code() != ServerError.NO_AUTH) {
@@ -350,7 +350,7 @@ final class SubtreeUpdate {
                         step.path(),
                         data,
                         acl,
-                        new CreateOptions(false, false, Lifetime.isContainer(znode.lifetime()), ttl));
+                        CreateFlags.options(false, false, Lifetime.isContainer(znode.lifetime()), ttl));
             case SEQUENCE -> throw new IllegalStateException("a counter needs several requests");
         };
     }
@@ -368,7 +368,7 @@ final class SubtreeUpdate {
                 }
             });
             for (RestoreStep step : open) {
-                reads.send(step, Call.exists(step.path(), false));
+                reads.send(step, Call.exists(step.path()));
             }
             reads.finish();
             List<RestoreStep> marked = sendMarks(client, counters, isFirst);

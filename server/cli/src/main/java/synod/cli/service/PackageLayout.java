@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 
 /** The user, the service and the files of the Debian package. */
 public final class PackageLayout {

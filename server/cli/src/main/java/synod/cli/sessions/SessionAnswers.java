@@ -13,7 +13,7 @@ import synod.cli.client.ServerPorts;
 import synod.cli.client.VerbContext;
 import synod.cli.output.JsonText;
 import synod.client.Servers;
-import synod.client.text.FourLetterCommand;
+import synod.client.internal.text.FourLetterCommand;
 
 /** Asks the named servers about a session, and then the other members. With a token, a named server asks those that refuse or are out of reach. */
 final class SessionAnswers {

@@ -33,7 +33,7 @@ public final class CdVerb implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         String znode = ShellPaths.checked(ShellPaths.resolved(context.path(null), path));
-        context.client().call(Call.exists(znode, false));
+        context.client().call(Call.exists(znode));
         ((Shell) context).enter(znode);
         return 0;
     }

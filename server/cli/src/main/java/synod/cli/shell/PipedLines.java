@@ -5,7 +5,7 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.client.InputLimit;
 import synod.cli.output.Printer;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 
 /** Lines from a pipe or a file, without a prompt and a history. */
 final class PipedLines implements LineSource {

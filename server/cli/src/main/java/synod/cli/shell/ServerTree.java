@@ -40,7 +40,7 @@ final class ServerTree implements Completion.Tree {
             List<CompletableFuture<Stat>> stats = new ArrayList<>();
             List<String> some = names.subList(0, Math.min(max, names.size()));
             for (String name : some) {
-                stats.add(client.send(Call.exists(ShellPaths.child(path, name), false)));
+                stats.add(client.send(Call.exists(ShellPaths.child(path, name))));
             }
             for (int i = 0; i < some.size(); i++) {
                 found.put(some.get(i), hasChildren(stats.get(i), end));
@@ -57,12 +57,12 @@ final class ServerTree implements Completion.Tree {
     /** Begins with getChildren, because only that wait has a deadline if the server hangs. */
     private List<String> names(String path, long end) throws InterruptedException {
         try {
-            return await(client.send(Call.children(path, false)), end).names();
+            return await(client.send(Call.children(path)), end).names();
         } catch (ServerErrorException e) {
             if (e.code() != ServerError.MARSHALLING_ERROR) {
                 throw e;
             }
-            return client.children(path, false).names();
+            return client.children(path).names();
         }
     }
 

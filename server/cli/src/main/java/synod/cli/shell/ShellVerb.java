@@ -26,7 +26,7 @@ import synod.client.Client;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
-import synod.client.text.UnreadableTextException;
+import synod.client.internal.text.UnreadableTextException;
 
 /** Implements {@code shell}, which runs all commands in one session. */
 @Command(

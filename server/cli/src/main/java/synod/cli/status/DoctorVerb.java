@@ -25,7 +25,7 @@ import synod.cli.client.ServerOption;
 import synod.cli.client.UsageException;
 import synod.cli.service.PackageLayout;
 import synod.client.Servers;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.feature.doctor.AvailabilityChecks;
 import synod.feature.doctor.CheckArea;
 import synod.feature.doctor.DoctorCommand;

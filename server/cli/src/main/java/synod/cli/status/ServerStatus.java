@@ -10,7 +10,7 @@ import synod.cli.client.ServerPorts;
 import synod.cli.output.JsonText;
 import synod.client.Servers;
 import synod.client.Transport;
-import synod.client.text.FourLetterCommand;
+import synod.client.internal.text.FourLetterCommand;
 import synod.feature.doctor.AvailabilityChecks;
 import synod.server.state.HealthPages;
 import synod.server.state.Outage;

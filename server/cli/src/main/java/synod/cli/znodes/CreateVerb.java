@@ -123,7 +123,7 @@ public final class CreateVerb implements Callable<Integer> {
 
     private static boolean isMissing(Client client, String path) throws InterruptedException {
         try {
-            client.call(Call.exists(path, false));
+            client.call(Call.exists(path));
             return false;
         } catch (ServerErrorException e) {
             if (e.code() != ServerError.NO_NODE && e.code() != ServerError.NO_AUTH) {

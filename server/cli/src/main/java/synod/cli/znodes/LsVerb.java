@@ -63,7 +63,7 @@ public final class LsVerb implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         String znode = context.path(path);
         Client client = context.client();
-        Call.Children children = client.children(znode, isWatching);
+        Call.Children children = isWatching ? client.watchChildren(znode) : client.children(znode);
         List<String> names = new ArrayList<>(children.names());
         names.sort(null);
         Set<String> unreadable = new TreeSet<>();
@@ -135,7 +135,7 @@ public final class LsVerb implements Callable<Integer> {
             }
         });
         for (String name : names) {
-            pipeline.send(name, Call.exists(ShellPaths.child(znode, name), false));
+            pipeline.send(name, Call.exists(ShellPaths.child(znode, name)));
         }
         pipeline.finish();
         progress.end();

@@ -17,7 +17,7 @@ import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
 import synod.client.Call;
 import synod.client.ServerErrorException;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.server.json.Json;
 import synod.tree.Stat;
 

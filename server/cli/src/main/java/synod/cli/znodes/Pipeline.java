@@ -86,7 +86,7 @@ public final class Pipeline<K, T> {
      */
     public static Outcome outcomeOfDelete(Client client, String path, @Nullable Stat seen) throws InterruptedException {
         try {
-            long created = client.call(Call.exists(path, false)).czxid();
+            long created = client.call(Call.exists(path)).czxid();
             return seen == null ? Outcome.UNKNOWN : created == seen.czxid() ? Outcome.NOT_DONE : Outcome.DONE;
         } catch (ServerErrorException e) {
             return e.code() == ServerError.NO_NODE ? Outcome.DONE : Outcome.UNKNOWN;

@@ -20,7 +20,7 @@ record QuotaWarnings(VerbContext context) {
         checkLimits("count", limits.count(), limits.hardCount(), entry.used().count());
         checkLimits("bytes", limits.bytes(), limits.hardBytes(), entry.used().bytes());
         try {
-            context.client().call(Call.exists(entry.path(), false));
+            context.client().call(Call.exists(entry.path()));
         } catch (ServerErrorException e) {
             if (e.code() == ServerError.NO_NODE) {
                 context.warn(HumanText.inline(entry.path()) + " does not exist; the quota applies when it is created");

@@ -34,7 +34,7 @@ record QuotaZnodes(Client client) {
         Deque<String> open = new ArrayDeque<>(List.of(path.equals("/") ? "" : path));
         while (!open.isEmpty()) {
             String subtree = open.pop();
-            Call.Children children = unless(ServerError.NO_NODE, Call.children(ROOT + subtree, false));
+            Call.Children children = unless(ServerError.NO_NODE, Call.children(ROOT + subtree));
             for (String name : children == null ? List.<String>of() : children.names()) {
                 if (name.equals(LIMITS)) {
                     add(subtree, found);
@@ -75,10 +75,10 @@ record QuotaZnodes(Client client) {
 
     /** Removes a quota, and the znodes above it that no other quota needs. Returns false if there was none. */
     boolean remove(String subtree) throws InterruptedException {
-        boolean isFound = unless(ServerError.NO_NODE, Call.delete(znode(subtree, LIMITS), -1)) != null;
-        unless(ServerError.NO_NODE, Call.delete(znode(subtree, STATS), -1));
+        boolean isFound = deleteUnless(ServerError.NO_NODE, znode(subtree, LIMITS));
+        deleteUnless(ServerError.NO_NODE, znode(subtree, STATS));
         String unused = ROOT + subtree;
-        while (isFound && !unused.equals(ROOT) && unless(ServerError.NOT_EMPTY, Call.delete(unused, -1)) != null) {
+        while (isFound && !unused.equals(ROOT) && deleteUnless(ServerError.NOT_EMPTY, unused)) {
             unused = ShellPaths.parent(unused);
         }
         return isFound;
@@ -99,6 +99,19 @@ record QuotaZnodes(Client client) {
     private static Quota parse(Call.@Nullable Data znode) {
         byte[] text = znode == null ? null : znode.data();
         return Quota.parse(text == null ? null : Bytes.wrap(text));
+    }
+
+    /** Returns false after the expected error. */
+    private boolean deleteUnless(ServerError expected, String znode) throws InterruptedException {
+        try {
+            client.call(Call.delete(znode));
+            return true;
+        } catch (ServerErrorException e) {
+            if (e.code() != expected) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** Returns the result of a call, or null after the expected error. */

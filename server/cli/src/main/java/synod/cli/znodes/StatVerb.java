@@ -51,7 +51,7 @@ public final class StatVerb implements Callable<Integer> {
         String znode = context.path(path);
         Printer out = context.out();
         try {
-            Stat stat = context.client().call(Call.exists(znode, isWatching));
+            Stat stat = context.client().call(isWatching ? Call.exists(znode).watched() : Call.exists(znode));
             if (isJson) {
                 Map<String, @Nullable Object> object = JsonText.of(znode);
                 object.put("stat", JsonText.stat(stat));

@@ -249,9 +249,8 @@ public final class TreeWalk {
     /** Reads the first page, or only the Stat on the last level. */
     @SuppressWarnings("unchecked") // A call only produces its reply.
     private Call<Object> firstRead(Unread znode) {
-        Call<?> call = znode.depth == maxDepth
-                ? Call.exists(znode.path, false)
-                : Call.page(znode.path, "", FIRST_PAGE, true, false);
+        Call<?> call =
+                znode.depth == maxDepth ? Call.exists(znode.path) : Call.page(znode.path, "", FIRST_PAGE, true, false);
         return (Call<Object>) call;
     }
 

@@ -77,7 +77,7 @@ public final class WatchVerb implements Callable<Integer> {
             client.removeWatches(znode);
             return 0;
         }
-        client.call(Call.watch(znode, isRecursive));
+        client.call(isRecursive ? Call.watchSubtree(znode) : Call.watch(znode));
         if (context.isShell()) {
             return 0;
         }

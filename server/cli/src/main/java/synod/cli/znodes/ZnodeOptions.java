@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
+import synod.cli.client.CreateFlags;
 import synod.cli.client.Durations;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
@@ -48,7 +49,7 @@ final class ZnodeOptions {
 
     CreateOptions options() {
         try {
-            return new CreateOptions(isEphemeral, isSequential, isContainer, ttlMillis);
+            return CreateFlags.options(isEphemeral, isSequential, isContainer, ttlMillis);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

@@ -86,7 +86,7 @@ final class RecipePagesTest {
     }
 
     private static void contend(Client client, String lock) throws InterruptedException {
-        client.call(Call.create(lock + CONTENDER, null, AccessRule.OPEN, new CreateOptions(true, true, false, 0)));
+        client.call(Call.create(lock + CONTENDER, null, AccessRule.OPEN, CreateOptions.EPHEMERAL_SEQUENTIAL));
     }
 
     private static String page(Http console, String arguments) throws Exception {

@@ -115,7 +115,7 @@ final class HttpApiPageTest {
     }
 
     private static void createEphemeral(Client client, String path) throws InterruptedException {
-        client.call(Call.create(path, null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)));
+        client.call(Call.create(path, null, AccessRule.OPEN, CreateOptions.EPHEMERAL));
     }
 
     @Test
@@ -263,7 +263,7 @@ final class HttpApiPageTest {
             Map<String, @Nullable Object> top = PageServer.patiently()
                     .until(
                             () -> {
-                                client.call(Call.exists("/", false));
+                                client.call(Call.exists("/"));
                                 return ok("GET top");
                             },
                             answer -> !Fields.top(answer.get("rows")).isEmpty());

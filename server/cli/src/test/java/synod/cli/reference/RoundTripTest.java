@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -97,12 +98,12 @@ final class RoundTripTest {
         Transfers.prepare(client);
         List<CreateOptions> kinds = List.of(
                 CreateOptions.PERSISTENT,
-                new CreateOptions(false, true, false, 0),
-                new CreateOptions(false, false, true, 0),
-                new CreateOptions(false, false, false, random.nextLong(HOUR_MILLIS, 9 * HOUR_MILLIS)),
-                new CreateOptions(false, true, false, HOUR_MILLIS),
-                new CreateOptions(true, false, false, 0),
-                new CreateOptions(true, true, false, 0));
+                CreateOptions.PERSISTENT_SEQUENTIAL,
+                CreateOptions.CONTAINER,
+                CreateOptions.PERSISTENT.withTtl(Duration.ofMillis(random.nextLong(HOUR_MILLIS, 9 * HOUR_MILLIS))),
+                CreateOptions.PERSISTENT_SEQUENTIAL.withTtl(Duration.ofMillis(HOUR_MILLIS)),
+                CreateOptions.EPHEMERAL,
+                CreateOptions.EPHEMERAL_SEQUENTIAL);
         client.call(Call.create("/app", null, AccessRule.OPEN, CreateOptions.PERSISTENT));
         List<String> parents = new ArrayList<>(List.of("/app"));
         for (int i = 0; i < 150; i++) {

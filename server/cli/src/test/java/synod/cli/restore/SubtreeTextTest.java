@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.client.UsageException;
 import synod.client.AccessRule;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.restore.SavedZnode;
 import synod.tree.Lifetime;

@@ -123,7 +123,7 @@ final class UndoVerbsTest {
     }
 
     private static String enqueue(Client client, String parent) throws InterruptedException {
-        return send(client, Call.create(parent + "/n", null, AccessRule.OPEN, new CreateOptions(false, true, false, 0)))
+        return send(client, Call.create(parent + "/n", null, AccessRule.OPEN, CreateOptions.PERSISTENT_SEQUENTIAL))
                 .path();
     }
 
@@ -162,8 +162,7 @@ final class UndoVerbsTest {
                 context(servers.running().get(2), SUPER).client());
         create(client, "/other", "");
         create(client, "/app", "gold");
-        String at =
-                "0x" + Long.toHexString(send(client, Call.exists("/app", false)).czxid());
+        String at = "0x" + Long.toHexString(send(client, Call.exists("/app")).czxid());
         send(client, Call.delete("/app", -1));
         Await.until(() -> {
             for (int i = 0; i < 30; i++) {
@@ -205,8 +204,8 @@ final class UndoVerbsTest {
         create(client, "/a", "");
         create(client, "/a/x", "");
         String from = "--from " + backup(server);
-        String at = "--at 0x"
-                + Long.toHexString(send(client, Call.exists("/a/x", false)).czxid());
+        String at =
+                "--at 0x" + Long.toHexString(send(client, Call.exists("/a/x")).czxid());
         send(client, Call.delete("/a/x", -1));
         List<String> commands = List.of(
                 "/a " + found(run(server, SUPER, RestoreVerb::new, "/a " + at), "use (--at .* --apply)"),
@@ -350,8 +349,7 @@ final class UndoVerbsTest {
                     client,
                     Call.multi(List.of(
                             Call.delete("/todo/job", -1), Call.createWithoutStat("/done/job", null, AccessRule.OPEN))));
-            String zxid =
-                    JsonText.hex(send(client, Call.exists("/done/job", false)).czxid());
+            String zxid = JsonText.hex(send(client, Call.exists("/done/job")).czxid());
             assertThat(run(server, SUPER, HistoryVerb::new, scope))
                     .containsOnlyOnce(" " + zxid + " ")
                     .containsPattern(zxid + " +multi, 2 changes");
@@ -361,8 +359,8 @@ final class UndoVerbsTest {
                     .contains(" is undone");
 
             assertThat(read(client, "/todo/job")).isEqualTo("work");
-            assertThat(send(client, Call.exists("/todo", false)).pzxid())
-                    .isEqualTo(send(client, Call.exists("/done", false)).pzxid());
+            assertThat(send(client, Call.exists("/todo")).pzxid())
+                    .isEqualTo(send(client, Call.exists("/done")).pzxid());
         }
     }
 
@@ -384,7 +382,7 @@ final class UndoVerbsTest {
         String refusal = run(1, server, SUPER, UndoVerb::new, "/p", "--change", zxid, "--apply");
 
         assertThat(refusal).contains("does not fit in one request", "cannot undo");
-        assertThat(send(client, Call.children("/", false)).names()).doesNotContain("p");
+        assertThat(send(client, Call.children("/")).names()).doesNotContain("p");
         String preview = run(server, SUPER, UndoVerb::new, "/p " + found(refusal, "deleteall, preview them with (.*)"));
         assertThat(run(server, SUPER, UndoVerb::new, "/p " + found(preview, "use (.*--apply)")))
                 .contains("is undone (3 create");
@@ -414,7 +412,7 @@ final class UndoVerbsTest {
         List<String> zxids = new ArrayList<>();
         for (String user : users) {
             send(context(server, "digest:" + user + ":secret").client(), Call.delete("/a/" + user, -1));
-            zxids.add(JsonText.hex(send(client, Call.exists("/a", false)).pzxid()));
+            zxids.add(JsonText.hex(send(client, Call.exists("/a")).pzxid()));
         }
         String range = "/a --change " + zxids.get(0) + ".." + zxids.get(3);
 
@@ -439,7 +437,7 @@ final class UndoVerbsTest {
         for (int i = 0; i < LARGE_VALUES; i++) {
             create(client, parent + "/" + i, "x".repeat(200_000));
         }
-        return send(client, Call.exists(parent, false)).pzxid();
+        return send(client, Call.exists(parent)).pzxid();
     }
 
     @ParameterizedTest
@@ -462,7 +460,7 @@ final class UndoVerbsTest {
         assertThat(run(server, SUPER, UndoVerb::new, undo)).doesNotContain("memory");
         assertThat(run(server, SUPER, RestoreVerb::new, restore)).doesNotContain("memory");
 
-        long before = send(client, Call.exists("/a", false)).czxid();
+        long before = send(client, Call.exists("/a")).czxid();
         fill(client, "/b");
 
         assertThat(run(server, SUPER, UndoVerb::new, undo)).contains("the undo will be refused", "about 3.");
@@ -566,8 +564,7 @@ final class UndoVerbsTest {
             }
             send(client, Call.multi(creates));
         }
-        String at =
-                "0x" + Long.toHexString(send(client, Call.exists("/a", false)).pzxid());
+        String at = "0x" + Long.toHexString(send(client, Call.exists("/a")).pzxid());
         send(client, Call.deleteRecursive("/a", 20_000));
         assertThat(run(1, server, SUPER, RestoreVerb::new, "/a", "--cancel")).contains("no restore or undo");
         assertThat(admin(server).send("POST", "/api/v1/restore/a?cancel=true").statusCode())
@@ -647,8 +644,7 @@ final class UndoVerbsTest {
         Server server = alone("one", "");
         Client client = context(server, SUPER).client();
         create(client, "/a", "");
-        String at =
-                "0x" + Long.toHexString(send(client, Call.exists("/a", false)).czxid());
+        String at = "0x" + Long.toHexString(send(client, Call.exists("/a")).czxid());
         String backup = backup(server).toString();
         create(client, "/a/x", "");
         create(client, "/synod", "");
@@ -666,8 +662,8 @@ final class UndoVerbsTest {
         Client client = context(server, SUPER).client();
         create(client, "/big", "");
         create(client, "/big/d", "");
-        String at = "--at=0x"
-                + Long.toHexString(send(client, Call.exists("/big/d", false)).czxid());
+        String at =
+                "--at=0x" + Long.toHexString(send(client, Call.exists("/big/d")).czxid());
         String from = "--from=" + backup(server);
         send(client, Call.deleteRecursive("/big", 100));
 
@@ -740,14 +736,13 @@ final class UndoVerbsTest {
         create(client, "/app/taken", "");
         create(client, "/app/.synod-next-0000001200", "");
         send(client, Call.delete("/app/.synod-next-0000001200", -1));
-        String at =
-                "0x" + Long.toHexString(send(client, Call.exists("/app", false)).pzxid());
+        String at = "0x" + Long.toHexString(send(client, Call.exists("/app")).pzxid());
 
         Map<String, String> logins = Map.of("--at " + at, SUPER, "--from " + backup(server), "digest:ann:secret");
         for (String source : logins.keySet().stream().sorted().toList()) {
             send(client, Call.deleteRecursive("/app", 100));
             send(client, parent);
-            send(client, Call.create("/app/taken", null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)));
+            send(client, Call.create("/app/taken", null, AccessRule.OPEN, CreateOptions.EPHEMERAL));
 
             assertThat(run(
                             1,
@@ -809,8 +804,12 @@ final class UndoVerbsTest {
             send(client, Call.delete(path, -1));
             send(
                     client,
-                    Call.create(path, null, AccessRule.OPEN, new CreateOptions(false, false, path.endsWith("box"), 0)));
-            send(client, Call.create(path + "/live", null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)));
+                    Call.create(
+                            path,
+                            null,
+                            AccessRule.OPEN,
+                            path.endsWith("box") ? CreateOptions.CONTAINER : CreateOptions.PERSISTENT));
+            send(client, Call.create(path + "/live", null, AccessRule.OPEN, CreateOptions.EPHEMERAL));
         }
 
         for (String text : List.of(

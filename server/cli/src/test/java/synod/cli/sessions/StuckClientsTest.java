@@ -129,7 +129,7 @@ final class StuckClientsTest {
                         lock + "/" + "f".repeat(32) + "__lock__",
                         name.getBytes(StandardCharsets.UTF_8),
                         AccessRule.OPEN,
-                        new CreateOptions(true, true, false, 0)))
+                        CreateOptions.EPHEMERAL_SEQUENTIAL))
                 .path();
     }
 
@@ -210,7 +210,7 @@ final class StuckClientsTest {
                 client.call(Call.createWithoutStat("/e" + i, null, AccessRule.OPEN));
             }
             String name = "/e" + i % 12 + "/_c_" + new UUID(0, 24 - i) + (i % 3 == 0 ? "-lock-" : "-latch-");
-            client.call(Call.create(name, null, AccessRule.OPEN, new CreateOptions(true, true, false, 0)));
+            client.call(Call.create(name, null, AccessRule.OPEN, CreateOptions.EPHEMERAL_SEQUENTIAL));
         }
 
         Outcome outcome = run(AdminRole.ADMIN, "balance --apply");

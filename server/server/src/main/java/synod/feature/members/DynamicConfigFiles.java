@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.replica.members.list.ServerLine;

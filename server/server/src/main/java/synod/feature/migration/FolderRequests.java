@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.server.files.DurableFile;
 
 /**

@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.feature.mirror.apache.ApacheSources;
 import synod.feature.mirror.apache.CopiedZnodes;
 import synod.kernel.Bytes;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 
 /** Passes a file to {@link Properties} one entry at a time, because messages name the line of a key, and the keys that are set twice. */
 public final class PropertiesText {

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.text.TypedText;
+import synod.client.internal.text.TypedText;
 import synod.server.config.AdminAccess;
 import synod.server.files.DurableFile;
 

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import javax.security.auth.login.Configuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.text.TypedText;
-import synod.client.text.UnreadableTextException;
+import synod.client.internal.text.TypedText;
+import synod.client.internal.text.UnreadableTextException;
 
 /** Reader for a JAAS configuration. Java parses it. */
 public final class JaasFile {

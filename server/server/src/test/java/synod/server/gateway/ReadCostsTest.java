@@ -76,7 +76,7 @@ final class ReadCostsTest {
             return switch (this) {
                 case DEEP -> create(branch(number + 2), false);
                 case WIDE, CHILD_WATCHES -> create("/a/n" + number, false);
-                case WATCHES -> Call.watch("/a/n" + number, true);
+                case WATCHES -> Call.watchSubtree("/a/n" + number);
                 case EPHEMERALS -> create("/a/n" + number, true);
             };
         }
@@ -275,7 +275,8 @@ final class ReadCostsTest {
     }
 
     private static Call<?> create(String path, boolean isEphemeral) {
-        return Call.create(path, null, AccessRule.OPEN, new CreateOptions(isEphemeral, false, false, 0));
+        return Call.create(
+                path, null, AccessRule.OPEN, isEphemeral ? CreateOptions.EPHEMERAL : CreateOptions.PERSISTENT);
     }
 
     private void grow(Client client, Shape shape, int from, int to) throws InterruptedException {
@@ -290,7 +291,8 @@ final class ReadCostsTest {
             if (shape == Shape.WATCHES || shape == Shape.CHILD_WATCHES) {
                 Stream<Call<?>> watches = shape == Shape.WATCHES
                         ? calls.stream()
-                        : IntStream.range(first, first + batch).mapToObj(i -> Call.children("/a/n" + i, true));
+                        : IntStream.range(first, first + batch)
+                                .mapToObj(i -> Call.children("/a/n" + i).watched());
                 List<CompletableFuture<?>> replies = new ArrayList<>();
                 for (Call<?> call : watches.toList()) {
                     replies.add(client.send(call));

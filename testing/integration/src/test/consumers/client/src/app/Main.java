@@ -17,7 +17,7 @@ public final class Main implements Client.Listener {
     public static void main(String[] args) throws Exception {
         Main listener = new Main();
         try (Client client = Client.connect(Servers.parse(args[0]), Transport.PLAIN, 60_000, List.of(), listener)) {
-            client.call(Call.children("/", true));
+            client.call(Call.children("/").watched());
             client.call(Call.create("/answer", new byte[] {42}, AccessRule.OPEN, CreateOptions.PERSISTENT));
             listener.changed.await();
             System.out.println("read " + client.call(Call.data("/answer", false)).data()[0]);

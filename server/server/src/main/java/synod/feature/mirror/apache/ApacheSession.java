@@ -72,7 +72,7 @@ final class ApacheSession implements AutoCloseable {
     void watch() throws InterruptedException {
         connections.drainPermits();
         try {
-            await(send(Call.watch("/", true)));
+            await(send(Call.watchSubtree("/")));
             isRecursive = true;
         } catch (ServerErrorException e) {
             if (e.code() != ServerError.UNIMPLEMENTED) {

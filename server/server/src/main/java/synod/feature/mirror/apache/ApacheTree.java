@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.client.AccessRule;
@@ -259,11 +259,12 @@ final class ApacheTree {
 
     /** A server without recursive watches sets its watches again with these reads. */
     private <T> Iterator<CompletableFuture<T>> send(
-            List<Reading> readings, Predicate<Reading> isNeeded, BiFunction<String, Boolean, Call<T>> request)
+            List<Reading> readings, Predicate<Reading> isNeeded, Function<String, Call<T>> request)
             throws InterruptedException {
         return session.sendAll(readings.stream()
                         .filter(isNeeded)
-                        .map(reading -> request.apply(Paths.text(reading.path()), session.needsWatches()))
+                        .map(reading -> request.apply(Paths.text(reading.path())))
+                        .map(read -> session.needsWatches() ? read.watched() : read)
                         .toList())
                 .iterator();
     }

@@ -77,7 +77,7 @@ final class LossCheck {
 
     private List<CompletableFuture<Stat>> askFor(List<Bytes> paths) throws InterruptedException {
         return session.sendAll(
-                paths.stream().map(path -> Call.exists(Paths.text(path), false)).toList());
+                paths.stream().map(path -> Call.exists(Paths.text(path))).toList());
     }
 
     /** A deletion leaves its zxid at the parent. This reads the parents after the children, so it sees that zxid. */

@@ -1,4 +1,4 @@
-package synod.client.text;
+package synod.client.internal.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package synod.client.text;
+package synod.client.internal.text;
 
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
