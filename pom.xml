@@ -54,6 +54,7 @@
     <site.skip>true</site.skip>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
+    <!-- The newest WebJar. -->
     <axe.version>4.6.3</axe.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <awaitility.version>4.4.1</awaitility.version>
