@@ -4,7 +4,9 @@ import java.security.GeneralSecurityException;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Creates TLS sockets for a client. */
@@ -24,7 +26,7 @@ public final class ClientTls {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     keys == null ? null : keyManagerFactory(keys).getKeyManagers(),
-                    trust == null ? null : trustManagerFactory(trust).getTrustManagers(),
+                    new TrustManager[] {serverTrust(trust)},
                     null);
             return context.getSocketFactory();
         } catch (GeneralSecurityException e) {
@@ -59,6 +61,21 @@ public final class ClientTls {
         }
     }
 
+    /**
+     * Returns the check of a server's certificate. Unlike that of {@link #trust}, it can verify a host name with an underscore.
+     *
+     * @param trust trusted certificates, or null for those of Java
+     * @throws TlsConfigurationException if the store cannot be used
+     */
+    public static X509ExtendedTrustManager serverTrust(@Nullable StoreFile trust) {
+        try {
+            return new ContainerNameTrust((X509ExtendedTrustManager) trustManagerFactory(trust).getTrustManagers()[0]);
+        } catch (GeneralSecurityException e) {
+            throw new TlsConfigurationException(
+                    (trust == null ? "TLS" : trust.label()) + " cannot be used: " + e.getMessage());
+        }
+    }
+
     private static KeyManagerFactory keyManagerFactory(StoreFile keys) throws GeneralSecurityException {
         StoreFile.Opened opened = keys.openKeys();
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -66,9 +83,9 @@ public final class ClientTls {
         return factory;
     }
 
-    private static TrustManagerFactory trustManagerFactory(StoreFile trust) throws GeneralSecurityException {
+    private static TrustManagerFactory trustManagerFactory(@Nullable StoreFile trust) throws GeneralSecurityException {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(trust.openTrust());
+        factory.init(trust == null ? null : trust.openTrust());
         return factory;
     }
 }

@@ -1,18 +1,14 @@
 package synod.client.lock;
 
 import java.net.Socket;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import synod.client.tls.ClientTls;
 import synod.client.tls.StoreFile;
-import synod.client.tls.TlsConfigurationException;
 
 /**
  * Checks the issuer of a server's certificate, but not its host name. Java checks the name only if its trust manager gets the
@@ -23,17 +19,7 @@ final class AnyHostTrust extends X509ExtendedTrustManager {
 
     /** @param trust the trusted certificates; null for those of Java */
     AnyHostTrust(@Nullable StoreFile trust) {
-        issuers = (X509TrustManager) (trust == null ? ofJava() : ClientTls.trust(trust)).getTrustManagers()[0];
-    }
-
-    private static TrustManagerFactory ofJava() {
-        try {
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init((KeyStore) null);
-            return factory;
-        } catch (GeneralSecurityException e) {
-            throw new TlsConfigurationException("TLS cannot be used: " + e.getMessage());
-        }
+        issuers = ClientTls.serverTrust(trust);
     }
 
     @Override

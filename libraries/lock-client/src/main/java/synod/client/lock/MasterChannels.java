@@ -37,7 +37,8 @@ final class MasterChannels implements AutoCloseable {
     /** Uses only the API that all transports of gRPC have, so that the application can choose one. */
     private static ManagedChannel open(LockServer server, LockClientSettings.@Nullable Tls tls) {
         return Grpc.newChannelBuilderForAddress(server.address(), server.port(), credentials(tls))
-                .overrideAuthority(server.name())
+                // gRPC takes an authority with an underscore as a whole for the host, which no certificate has with a port.
+                .overrideAuthority(server.name().replaceFirst("(_.*):[0-9]+$", "$1"))
                 .proxyDetector(address -> null)
                 .disableServiceConfigLookUp()
                 .directExecutor()
@@ -56,11 +57,7 @@ final class MasterChannels implements AutoCloseable {
         if (tls.keys() != null) {
             builder.keyManager(ClientTls.keys(tls.keys()).getKeyManagers());
         }
-        if (tls.isAnyHost()) {
-            builder.trustManager(new AnyHostTrust(tls.trust()));
-        } else if (tls.trust() != null) {
-            builder.trustManager(ClientTls.trust(tls.trust()).getTrustManagers());
-        }
+        builder.trustManager(tls.isAnyHost() ? new AnyHostTrust(tls.trust()) : ClientTls.serverTrust(tls.trust()));
         return builder.build();
     }
 

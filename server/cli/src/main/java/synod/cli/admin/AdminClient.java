@@ -4,25 +4,26 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
-import java.net.URI;
-import java.net.URISyntaxException;
+import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import synod.cli.admin.HttpAnswer.Request;
 import synod.cli.output.HumanText;
+import synod.client.Servers;
+import synod.client.Transport;
 import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
 import synod.kernel.Bytes;
@@ -41,6 +42,9 @@ public final class AdminClient {
 
     static final int DEFAULT_TIMEOUT_MILLIS = 5_000;
 
+    /** A pause of the server's Java or disk must not end a long backup. */
+    static final int DEFAULT_PIECE_MILLIS = 60_000;
+
     /** The next step after a timeout. */
     public static final String AFTER_TIMEOUT =
             "The server may be busy, frozen or cut off. To wait longer, use --reply-timeout";
@@ -52,12 +56,26 @@ public final class AdminClient {
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final String WITHOUT_QUORUM = "Ask another server, or add --stale to save what this one has";
+    private static final String API = "/api/v1/";
+    private static final String COMMANDS = "/commands/";
+    private static final Pattern UNSAFE = Pattern.compile("[^!-~]+");
     private static final int PIECE_BYTES = 1 << 20;
 
     /** The statuses of a server or a relay that cannot answer now, but may answer the next request. */
     private static final Set<Integer> TRANSIENT = Set.of(429, 502, 503, 504);
 
-    private final HttpClient http;
+    /**
+     * What all clients of a command share.
+     *
+     * @param secure the transport for {@code https://}
+     * @param replyTimeout the wait for an ordinary reply, and the shortest wait for a slow one
+     * @param pieceTimeout the longest silence within an answer, even a slow one
+     */
+    record Network(Transport secure, Duration replyTimeout, Duration pieceTimeout) {}
+
+    private record Response(int status, boolean isJson, String body) {}
+
+    private final Network network;
     private final String scheme;
     private final String address;
     private final @Nullable String authorization;
@@ -79,11 +97,10 @@ public final class AdminClient {
      * @param scheme the start of the URL, unless the address has its own
      * @param address host and port of the server's HTTP port
      * @param authorization the header {@code Authorization}, or null
-     * @param replyTimeout the wait for an ordinary reply, and the shortest wait for a slow one
      */
-    AdminClient(HttpClient http, String scheme, String address, @Nullable String authorization, Duration replyTimeout) {
-        this.replyTimeout = replyTimeout;
-        this.http = http;
+    AdminClient(Network network, String scheme, String address, @Nullable String authorization) {
+        this.network = network;
+        this.replyTimeout = network.replyTimeout();
         this.scheme = address.contains("://") ? "" : scheme;
         this.address = address;
         this.authorization = authorization;
@@ -102,7 +119,7 @@ public final class AdminClient {
         String first = token == null ? authorization : token;
         boolean hasToken = first != null && first.regionMatches(true, 0, "bearer ", 0, "bearer ".length());
         AdminClient other =
-                new AdminClient(http, scheme, address, hasToken || digest == null ? first : digest, replyTimeout);
+                new AdminClient(network, scheme, address, hasToken || digest == null ? first : digest);
         other.secondLogin = hasToken ? digest : null;
         return other;
     }
@@ -116,11 +133,11 @@ public final class AdminClient {
 
     /** Returns a client without a login for an address that has TLS only with {@code https://}. */
     public AdminClient atOtherEnsemble(String other) {
-        return new AdminClient(http, "http://", other, null, replyTimeout);
+        return new AdminClient(network, "http://", other, null);
     }
 
     AdminClient withoutLogin() {
-        return new AdminClient(http, scheme, address, null, replyTimeout);
+        return new AdminClient(network, scheme, address, null);
     }
 
     /**
@@ -135,26 +152,21 @@ public final class AdminClient {
         if (member != null && method.equals("GET")) {
             requireAwake(member);
         }
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        uri("").resolve("/api/v1/" + route + encoded(znode) + query(arguments)))
-                .timeout(atLeast(SNAPSHOT_TIMEOUT))
-                .method(method, HttpRequest.BodyPublishers.noBody());
+        Request request = request(method, API + route + encoded(znode) + query(arguments), "", atLeast(SNAPSHOT_TIMEOUT));
         if (secondLogin != null) {
-            request.header("Synod-Login", secondLogin);
+            request.headers().put("Synod-Login", secondLogin);
         }
         return fieldsOrRefusal(send(request), route);
     }
 
-    private JsonPart fieldsOrRefusal(HttpResponse<String> response, String route) {
+    private JsonPart fieldsOrRefusal(Response response, String route) {
         JsonPart answer = parsed(response);
         return answer.has("code") ? answer : new JsonPart(fields(response, route));
     }
 
     /** Returns an empty part for an answer of another type. */
-    private static JsonPart parsed(HttpResponse<String> response) {
-        boolean isJson =
-                response.headers().firstValue("content-type").orElse("").startsWith("application/json");
-        return new JsonPart(isJson ? JsonReader.parse(response.body()) : null);
+    private static JsonPart parsed(Response response) {
+        return new JsonPart(response.isJson() ? JsonReader.parse(response.body()) : null);
     }
 
     /** Returns the wait for a request that is known to take this long. */
@@ -196,14 +208,14 @@ public final class AdminClient {
 
     /** Runs a command that may take longer, see {@link #run(String)}. */
     public JsonPart run(String command, Map<String, String> arguments, Duration timeout) throws InterruptedException {
-        HttpResponse<String> response = get(uri(command + query(arguments)), timeout);
+        Response response = get(COMMANDS + command + query(arguments), timeout);
         body = response.body();
         return new JsonPart(fields(response, command));
     }
 
     /** Returns the fields of a route below {@code /api/v1}. Several threads may call it. Fails as {@link #run(String)} does. */
     public JsonPart api(String route, Map<String, String> arguments) throws InterruptedException {
-        return new JsonPart(fields(get(uri("").resolve("/api/v1/" + route + query(arguments)), replyTimeout), route));
+        return new JsonPart(fields(get(API + route + query(arguments), replyTimeout), route));
     }
 
     /** Returns {@code /api/v1/now}, and warns if the server's data may be stale: unlike the client port, this one answers without a quorum. */
@@ -224,9 +236,7 @@ public final class AdminClient {
     /** Sends a body to a route below {@code /api/v1}, and returns the fields as {@link #slowApi} does. */
     JsonPart post(String route, Map<String, String> arguments, String content) throws InterruptedException {
         return fieldsOrRefusal(
-                send(HttpRequest.newBuilder(uri("").resolve("/api/v1/" + route + query(arguments)))
-                        .timeout(atLeast(PAGE_TIMEOUT))
-                        .POST(HttpRequest.BodyPublishers.ofString(content))),
+                send(request("POST", API + route + query(arguments), content, atLeast(PAGE_TIMEOUT))),
                 route);
     }
 
@@ -247,13 +257,13 @@ public final class AdminClient {
 
     /** Returns the fields of a JSON page outside the commands. Fails as {@link #run(String)} does. */
     public Map<String, @Nullable Object> page(String path) throws InterruptedException {
-        return fields(get(uri("").resolve(path), atLeast(PAGE_TIMEOUT)), path);
+        return fields(get(path, atLeast(PAGE_TIMEOUT)), path);
     }
 
     /** Returns the failure of {@code /health/ready}, or null. Unlike {@link #page}, it gives up on a frozen server within seconds. */
     public HealthPages.@Nullable Problem readiness() throws InterruptedException {
-        HttpResponse<String> response = getUnchecked("/health/ready", replyTimeout);
-        if (response.statusCode() != 503 || !response.body().startsWith("{\"status\"")) {
+        Response response = getUnchecked("/health/ready", replyTimeout);
+        if (response.status() != 503 || !response.body().startsWith("{\"status\"")) {
             fields(response, "/health/ready");
             return null;
         }
@@ -267,41 +277,51 @@ public final class AdminClient {
 
     /** Returns the page {@code /metrics}. Fails as {@link #run(String)} does. */
     public String metrics() throws InterruptedException {
-        HttpResponse<String> response = getUnchecked("/metrics", replyTimeout);
-        if (response.statusCode() != 200) {
-            String reason = response.statusCode() == 401 ? reason(401) : "status " + response.statusCode();
+        Response response = getUnchecked("/metrics", replyTimeout);
+        if (response.status() != 200) {
+            String reason = response.status() == 401 ? reason(401) : "status " + response.status();
             throw new AdminException(AdminException.FAILED, "no metrics from " + address + ": " + reason);
         }
         return response.body();
     }
 
-    private HttpResponse<String> get(URI uri, Duration timeout) throws InterruptedException {
-        return send(HttpRequest.newBuilder(uri).timeout(timeout));
+    private Request request(String method, String target, String content, Duration timeout) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        if (authorization != null) {
+            headers.put("Authorization", authorization);
+        }
+        // A word of the user or of a server must not end the first line of the request.
+        String word = UNSAFE.matcher(target).replaceAll(unsafe -> encoded(unsafe.group()));
+        Duration piece = timeout.compareTo(network.pieceTimeout()) < 0 ? timeout : network.pieceTimeout();
+        return new Request(method, word, headers, content, new HttpAnswer.Waits(replyTimeout, timeout, piece));
     }
 
-    private HttpResponse<String> getUnchecked(String path, Duration timeout) throws InterruptedException {
-        return sendUnchecked(HttpRequest.newBuilder(uri("").resolve(path)).timeout(timeout));
+    private Response get(String target, Duration timeout) throws InterruptedException {
+        return send(request("GET", target, "", timeout));
+    }
+
+    private Response getUnchecked(String target, Duration timeout) throws InterruptedException {
+        return sendUnchecked(request("GET", target, "", timeout));
     }
 
     /**
      * Sends a request if the server that will execute it is new enough. Both questions for the release work without a quorum, and need
      * no higher role than the request. So if the server refuses the credentials, the request gets its own refusal.
      */
-    private HttpResponse<String> send(HttpRequest.Builder request) throws InterruptedException {
-        HttpRequest built = request.build();
-        Map<String, List<String>> parameters = new QueryStringDecoder(built.uri()).parameters();
+    private Response send(Request request) throws InterruptedException {
+        Map<String, List<String>> parameters = new QueryStringDecoder(request.target()).parameters();
         String member =
                 parameters.containsKey("member") ? parameters.get("member").getFirst() : null;
         String server = member == null ? "the server at " + address : "server " + member;
         ServerRelease release = releases.get(server);
         if (release == null) {
-            boolean isApi = member != null || built.uri().getPath().startsWith("/api/");
-            HttpResponse<String> answer = getUnchecked(
+            boolean isApi = member != null || request.target().startsWith(API);
+            Response answer = getUnchecked(
                     isApi
                             ? "/api/v1/now?series=false" + (member == null ? "" : "&member=" + encoded(member))
                             : "/commands/monitor",
-                    built.timeout().orElse(replyTimeout));
-            if (TRANSIENT.contains(answer.statusCode())) {
+                    request.waits().start());
+            if (TRANSIENT.contains(answer.status())) {
                 return answer;
             }
             release = isApi
@@ -315,35 +335,45 @@ public final class AdminClient {
         return sendUnchecked(request);
     }
 
-    private HttpResponse<String> sendUnchecked(HttpRequest.Builder request) throws InterruptedException {
-        if (authorization != null) {
-            request.header("Authorization", authorization);
-        }
-        HttpRequest built = request.build();
-        try {
-            return http.send(built, HttpResponse.BodyHandlers.ofString());
+    private Response sendUnchecked(Request request) throws InterruptedException {
+        try (HttpAnswer answer = open(request)) {
+            String type = answer.header("Content-Type");
+            return new Response(
+                    answer.status(),
+                    type != null && type.startsWith("application/json"),
+                    new String(answer.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw failure("no answer", built, e);
+            throw failure("no answer", e);
         }
     }
 
-    private AdminException failure(String what, HttpRequest request, IOException cause) {
-        boolean isSecure = (scheme + address).startsWith("https://");
+    private boolean isSecure() {
+        return (scheme + address).startsWith("https://");
+    }
+
+    private HttpAnswer open(Request request) throws IOException {
+        return HttpAnswer.to(request, server(), isSecure() ? network.secure() : Transport.PLAIN);
+    }
+
+    private AdminException failure(String what, IOException cause) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        String reason = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
         String advice;
-        if (cause instanceof HttpTimeoutException) {
-            Duration waited = cause instanceof HttpConnectTimeoutException
-                    ? replyTimeout
-                    : request.timeout().orElse(replyTimeout);
-            advice = "timed out after " + HumanText.duration(waited.toMillis()) + "). " + AFTER_TIMEOUT;
+        if (cause instanceof SocketTimeoutException) {
+            advice = reason + "). " + AFTER_TIMEOUT;
+        } else if (cause instanceof UnknownHostException) {
+            advice = reason + "). Correct the name, or give another one with --admin HOST:PORT";
         } else if (Tls.isTlsFailure(cause)) {
             advice = Tls.reason(cause)
                     + "). Check that the port uses TLS, that --tls-trust has the issuer of its certificate,"
                     + " and that the certificate names this host. With admin.needClientAuth, add --tls-key";
         } else if (cause instanceof ConnectException) {
-            advice = cause + "). If the server runs, name its admin.serverPort with --admin HOST:PORT";
+            advice = reason + "). If the server runs, name its admin.serverPort with --admin HOST:PORT";
         } else {
-            advice = cause + "). Check that this is the admin.serverPort of a running server. "
-                    + (isSecure ? "With admin.needClientAuth, add --tls-key" : "If it uses TLS, add --tls-trust FILE");
+            advice = reason + "). Check that this is the admin.serverPort of a running server. "
+                    + (isSecure() ? "With admin.needClientAuth, add --tls-key" : "If it uses TLS, add --tls-trust FILE");
         }
         return new AdminException(
                 AdminException.NOT_CONNECTED, what + " from the admin port " + address + " (" + advice, cause);
@@ -356,38 +386,24 @@ public final class AdminClient {
      * @return the file
      */
     public Path download(Path target, boolean mayBeStale) throws InterruptedException, TransferException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri(mayBeStale ? "snapshot?stale=true" : "snapshot"))
-                .timeout(atLeast(SNAPSHOT_TIMEOUT));
-        if (authorization != null) {
-            request.header("Authorization", authorization);
-        }
-        try {
-            HttpResponse<InputStream> response = http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-            try (InputStream body = response.body()) {
-                if (response.statusCode() != 200) {
-                    throw new AdminException(
-                            AdminException.FAILED, "the server refused: " + reason(response.statusCode()));
-                }
-                if (response.headers().firstValue("snapshot_size").isEmpty()) {
-                    // As in ZooKeeper, this refusal has the status 200.
-                    throw new AdminException(
-                            AdminException.FAILED,
-                            "the server refused: it does not serve clients. "
-                                    + (mayBeStale
-                                            ? "It has not loaded any data, or is too old for --stale"
-                                            : WITHOUT_QUORUM));
-                }
-                Path file = Files.isDirectory(target)
-                        ? target.resolve(name(response).toString())
-                        : target;
-                save(
-                        body,
-                        file,
-                        response.headers().firstValueAsLong("snapshot_size").orElse(-1));
-                return file;
+        String command = COMMANDS + (mayBeStale ? "snapshot?stale=true" : "snapshot");
+        try (HttpAnswer answer = open(request("GET", command, "", atLeast(SNAPSHOT_TIMEOUT)))) {
+            if (answer.status() != 200) {
+                throw new AdminException(AdminException.FAILED, "the server refused: " + reason(answer.status()));
             }
+            String size = answer.header("snapshot_size");
+            if (size == null) {
+                // As in ZooKeeper, this refusal has the status 200.
+                throw new AdminException(
+                        AdminException.FAILED,
+                        "the server refused: it does not serve clients. "
+                                + (mayBeStale ? "It has not loaded any data, or is too old for --stale" : WITHOUT_QUORUM));
+            }
+            Path file = Files.isDirectory(target) ? target.resolve(name(answer).toString()) : target;
+            save(answer, file, Long.parseLong(size));
+            return file;
         } catch (IOException e) {
-            throw failure("no backup", request.build(), e);
+            throw failure("no backup", e);
         }
     }
 
@@ -401,9 +417,9 @@ public final class AdminClient {
         }
     }
 
-    private static BackupName name(HttpResponse<?> response) {
-        String zxid = response.headers().firstValue("last_zxid").orElse("0x0");
-        String ensemble = response.headers().firstValue("synod_ensemble").orElse("0");
+    private static BackupName name(HttpAnswer answer) {
+        String zxid = Objects.requireNonNullElse(answer.header("last_zxid"), "0x0");
+        String ensemble = Objects.requireNonNullElse(answer.header("synod_ensemble"), "0");
         return new BackupName(
                 Long.parseUnsignedLong(ensemble, 16),
                 Long.parseUnsignedLong(zxid.substring(2), 16),
@@ -436,24 +452,28 @@ public final class AdminClient {
         return body.strip();
     }
 
-    private URI uri(String command) {
+    private Servers.Address server() {
+        String authority = address.replaceFirst("^https?://", "");
         try {
-            return new URI(scheme + address + "/commands/" + command).parseServerAuthority();
-        } catch (URISyntaxException e) {
-            throw new AdminException(AdminException.USAGE, "--admin must be HOST:PORT, not " + address);
+            if (authority.matches("[^\\s/,?#@]+/?")) {
+                return Servers.parse(authority, isSecure() ? 443 : 80).all().getFirst();
+            }
+        } catch (IllegalArgumentException e) {
+            // The message below names the option.
         }
+        throw new AdminException(AdminException.USAGE, "--admin must be HOST:PORT, not " + address);
     }
 
-    private Map<String, @Nullable Object> fields(HttpResponse<String> response, String command) {
-        if (response.statusCode() == 404) {
+    private Map<String, @Nullable Object> fields(Response response, String command) {
+        if (response.status() == 404) {
             throw new AdminException(
                     AdminException.FAILED, "the server at " + address + " does not know the command " + command);
         }
         try {
             Map<String, @Nullable Object> fields = JsonReader.parse(response.body());
             Object error = fields.get("error");
-            if (response.statusCode() != 200 || error != null) {
-                String advice = response.statusCode() == 401 ? "; " + reason(401) : "";
+            if (response.status() != 200 || error != null) {
+                String advice = response.status() == 401 ? "; " + reason(401) : "";
                 throw AdminException.refusal(
                         "the server refused: " + error + advice, String.valueOf(fields.get("code")));
             }

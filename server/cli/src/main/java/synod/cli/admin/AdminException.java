@@ -1,7 +1,6 @@
 package synod.cli.admin;
 
 import java.net.SocketTimeoutException;
-import java.net.http.HttpTimeoutException;
 
 /** An error of a command that uses the HTTP port. The message is for the user. */
 public final class AdminException extends RuntimeException {
@@ -47,6 +46,6 @@ public final class AdminException extends RuntimeException {
 
     /** Returns true if the command has given up on a server that may only be slow. */
     public boolean isTimeout() {
-        return getCause() instanceof HttpTimeoutException || getCause() instanceof SocketTimeoutException;
+        return getCause() instanceof SocketTimeoutException;
     }
 }

@@ -2,7 +2,6 @@ package synod.cli.admin;
 
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +38,7 @@ public final class AdminLogin {
     /** The header {@code Authorization}. It is read only once, because the file can be a pipe. */
     private @Nullable String authorization;
 
-    private @Nullable HttpClient http;
+    private AdminClient.@Nullable Network network;
 
     /** The least default of {@code --reply-timeout}. */
     private int patientMillis;
@@ -176,20 +175,20 @@ public final class AdminLogin {
 
     /** Returns a client for the HTTP port with this address. The TLS options imply {@code https://}. */
     AdminClient client(String address) {
-        Duration timeout = Duration.ofMillis(replyMillis(AdminClient.DEFAULT_TIMEOUT_MILLIS));
         if (checked(tls::isUsed) && address.contains("://") && !address.startsWith("https://")) {
             throw new AdminException(AdminException.USAGE, "the TLS options contradict the address " + address);
         }
-        HttpClient shared = http;
+        AdminClient.Network shared = network;
         if (shared == null) {
             String usual = ConnectionOptions.defaultAuthFile();
             Path file = authFile == null && usual != null ? Path.of(usual) : authFile;
             authorization = file == null ? null : authorization(file);
-            // A proxy of the whole process would get the credentials, and is rarely meant for the servers.
-            HttpClient.Builder builder =
-                    HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).connectTimeout(timeout);
-            shared = (tls.isUsed() ? builder.sslContext(checked(tls::forHttp)) : builder).build();
-            http = shared;
+            shared = new AdminClient.Network(
+                    // Without TLS options, only an address with https:// pays for loading TLS.
+                    tls.isUsed() ? checked(tls::transport) : (socket, server) -> tls.secure().wrap(socket, server),
+                    Duration.ofMillis(replyMillis(AdminClient.DEFAULT_TIMEOUT_MILLIS)),
+                    Duration.ofMillis(replyMillis(AdminClient.DEFAULT_PIECE_MILLIS)));
+            network = shared;
         }
         // The login in the environment is meant for other servers than those of synod ensemble.
         String login = authFile != null
@@ -197,7 +196,7 @@ public final class AdminLogin {
                 : LocalEnsemble.withAdmin(address)
                         .map(own -> "bearer " + own.token())
                         .orElse(authorization);
-        return new AdminClient(shared, tls.isUsed() ? "https://" : "http://", address, login, timeout);
+        return new AdminClient(shared, tls.isUsed() ? "https://" : "http://", address, login);
     }
 
     private static <T> T checked(Supplier<T> options) {

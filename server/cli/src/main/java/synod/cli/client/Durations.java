@@ -19,7 +19,10 @@ public final class Durations {
     public static final String BARE_SECONDS = " A bare number is seconds.";
 
     /** The end of the description of an option with {@link Millis} or {@link IntMillis}. */
-    public static final String BARE_MILLIS = " A bare number is milliseconds.";
+    public static final String BARE_MILLIS = " A bare number is milliseconds, and must be at least 200.";
+
+    /** A smaller bare number of milliseconds was meant as seconds: no session begins, and no znode is used, in so little time. */
+    private static final int MIN_BARE_MILLIS = 200;
 
     private static final Pattern PART = Pattern.compile("\\G([0-9]{1,13}(?:\\.[0-9]{1,9})?)(ms|min|s|m|h|d)");
     private static final Map<String, Long> UNITS =
@@ -55,11 +58,20 @@ public final class Durations {
         }
     }
 
+    private static long bareMillis(String text) {
+        long millis = Long.parseLong(text);
+        if (millis > 0 && millis < MIN_BARE_MILLIS) {
+            throw new TypeConversionException(
+                    "'" + text + "' would mean milliseconds: write " + millis + "s or " + millis + "ms");
+        }
+        return millis;
+    }
+
     /** Gives milliseconds. */
     public static final class Millis implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            return read(text, millis -> millis, Long::valueOf);
+            return read(text, millis -> millis, Durations::bareMillis);
         }
     }
 
@@ -67,7 +79,7 @@ public final class Durations {
     public static final class IntMillis implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
-            return read(text, Math::toIntExact, Integer::valueOf);
+            return read(text, Math::toIntExact, number -> Math.toIntExact(bareMillis(number)));
         }
     }
 

@@ -1,15 +1,9 @@
 package synod.cli.client;
 
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.client.Transport;
@@ -50,9 +44,11 @@ public final class TlsOptions {
 
     /** Returns the transport to the servers: TLS or plain TCP. */
     public Transport transport() {
-        if (!isUsed()) {
-            return Transport.PLAIN;
-        }
+        return isUsed() ? secure() : Transport.PLAIN;
+    }
+
+    /** Returns a transport with TLS, even if no option asks for it. */
+    public Transport secure() {
         boolean checksHost = !acceptsAnyHost();
         SSLSocketFactory factory;
         try {
@@ -70,29 +66,6 @@ public final class TlsOptions {
             socket.startHandshake();
             return socket;
         };
-    }
-
-    /** Returns the context for an HTTP client, which checks the host name unless the options disable that. */
-    public SSLContext forHttp() {
-        StoreFile keys = keyStore();
-        StoreFile trusted = trustStore();
-        try {
-            TrustManager checks = (trusted == null ? trustOfJava() : ClientTls.trust(trusted)).getTrustManagers()[0];
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    keys == null ? null : ClientTls.keys(keys).getKeyManagers(),
-                    new TrustManager[] {acceptsAnyHost() ? new AnyHostTrust((X509TrustManager) checks) : checks},
-                    null);
-            return context;
-        } catch (GeneralSecurityException | TlsConfigurationException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static TrustManagerFactory trustOfJava() throws GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init((KeyStore) null);
-        return factory;
     }
 
     /** Returns the given options as the end of a command line. */

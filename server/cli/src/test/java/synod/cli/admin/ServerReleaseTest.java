@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.client.Transport;
 
 /** Tests which requests reach the admin port of each release. */
 final class ServerReleaseTest {
@@ -27,9 +27,8 @@ final class ServerReleaseTest {
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final HttpServer port = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    private final HttpClient http = HttpClient.newHttpClient();
     private final AdminClient client =
-            new AdminClient(http, "http://", "127.0.0.1:" + port.getAddress().getPort(), null, Duration.ofMinutes(1));
+            new AdminClient(new AdminClient.Network(Transport.PLAIN, Duration.ofMinutes(1), Duration.ofMinutes(1)), "http://", "127.0.0.1:" + port.getAddress().getPort(), null);
 
     ServerReleaseTest() throws IOException {}
 
@@ -41,7 +40,6 @@ final class ServerReleaseTest {
 
     @AfterEach
     void stop() {
-        http.close();
         port.stop(0);
     }
 

@@ -27,4 +27,13 @@ final class DurationsTest {
     void refusesAnOverflow() {
         assertThatThrownBy(() -> new Durations.IntMillis().convert("30d")).hasMessageContaining("too long");
     }
+
+    @Test
+    void refusesABareNumberThatWasMeantAsSeconds() {
+        assertThatThrownBy(() -> new Durations.IntMillis().convert("30")).hasMessageContaining("30s or 30ms");
+        assertThatThrownBy(() -> new Durations.Millis().convert("120")).hasMessageContaining("120s or 120ms");
+        assertThat(new Durations.IntMillis().convert("30ms")).isEqualTo(30);
+        assertThat(new Durations.IntMillis().convert("200")).isEqualTo(200);
+        assertThat(new Durations.IntMillis().convert("0")).isZero();
+    }
 }

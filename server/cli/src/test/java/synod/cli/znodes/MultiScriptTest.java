@@ -52,7 +52,7 @@ final class MultiScriptTest {
             set /a                    | line 2: Missing required parameter: 'DATA'
             check /a                  | line 2: Missing required option: '--version=N'
             delete a                  | line 2: "a" is not a path
-            create --ttl 5 -e /a      | line 2: choose only one: ephemeral, container
+            create --ttl 5s -e /a     | line 2: choose only one: ephemeral, container
             create --acl x /a         | line 2: "x" is not scheme:id:permissions
             create --speed /a         | line 2: Unknown option: '--speed'
             delete --version x /a     | line 2: Invalid value for option '--version'

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
@@ -164,7 +165,12 @@ public final class AdminServer implements AutoCloseable {
         }
         channel.pipeline()
                 .addLast(new IdleStateHandler(0, 0, idleMillis, TimeUnit.MILLISECONDS))
-                .addLast(new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES));
+                .addLast(new HttpServerCodec(new HttpDecoderConfig()
+                        .setMaxInitialLineLength(MAX_LINE_BYTES)
+                        .setMaxHeaderSize(MAX_HEADER_BYTES)
+                        .setMaxChunkSize(MAX_BODY_BYTES)
+                        // Probes made of printf and nc end their lines with LF, and ZooKeeper answers them.
+                        .setStrictLineParsing(false)));
         filters.forEach(filter -> channel.pipeline().addLast(filter.get()));
         channel.pipeline().addLast(new HttpRequestHandler(routes, MAX_BODY_BYTES, MAX_SECONDS, connections));
     }

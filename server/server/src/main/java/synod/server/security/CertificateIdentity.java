@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
+import synod.client.tls.CertificateNames;
 import synod.service.zookeeper.access.UriName;
 import synod.tree.Paths;
 

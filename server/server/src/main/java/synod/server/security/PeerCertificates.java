@@ -11,6 +11,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
+import synod.client.tls.CertificateNames;
 
 /**
  * Check of the host in the certificate of a connecting server. A trusted issuer alone is not enough, because it usually

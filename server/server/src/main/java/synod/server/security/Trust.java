@@ -12,6 +12,7 @@ import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
+import synod.client.tls.ContainerNameTrust;
 import synod.client.tls.StoreFile;
 import synod.client.tls.TlsConfigurationException;
 
@@ -31,7 +32,7 @@ final class Trust {
             } else {
                 factory.init(new CertPathTrustManagerParameters(parameters(settings, file.openTrust())));
             }
-            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+            return new ContainerNameTrust((X509ExtendedTrustManager) factory.getTrustManagers()[0]);
         } catch (GeneralSecurityException e) {
             String named = file == null ? settings.prefix() + "trustStore" : file.label();
             throw new TlsConfigurationException(named + " cannot be used: " + Tls.reason(e));

@@ -1,9 +1,8 @@
-package synod.server.security;
+package synod.client.tls;
 
-import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +10,7 @@ import java.util.regex.Pattern;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The hosts for which a certificate is valid (RFC 2818). Java applies the same rules, but only to the one host that a
@@ -20,8 +20,12 @@ import javax.naming.ldap.Rdn;
  * @param addresses the IP addresses
  */
 public record CertificateNames(List<String> names, List<String> addresses) {
-    static final int DNS_NAME = 2;
-    static final int URI = 6;
+    /** The kind of an alternative name that is a host name. */
+    public static final int DNS_NAME = 2;
+
+    /** The kind of an alternative name that is a URI. */
+    public static final int URI = 6;
+
     private static final int IP_ADDRESS = 7;
 
     /** Reads the alternative names. The common name counts only if there is no other host name. */
@@ -34,7 +38,7 @@ public record CertificateNames(List<String> names, List<String> addresses) {
     }
 
     /** Returns the alternative names of one kind, in the order of the certificate. */
-    static List<String> alternatives(X509Certificate certificate, int kind) throws CertificateParsingException {
+    public static List<String> alternatives(X509Certificate certificate, int kind) throws CertificateParsingException {
         Collection<List<?>> all = certificate.getSubjectAlternativeNames();
         return all == null
                 ? List.of()
@@ -45,7 +49,7 @@ public record CertificateNames(List<String> names, List<String> addresses) {
     }
 
     /** Returns the most specific common name, if there is one. */
-    static List<String> commonName(X509Certificate certificate) throws CertificateParsingException {
+    public static List<String> commonName(X509Certificate certificate) throws CertificateParsingException {
         try {
             List<String> last = List.of();
             for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
@@ -61,13 +65,21 @@ public record CertificateNames(List<String> names, List<String> addresses) {
 
     /** Returns true if the certificate is valid for a host name or an IP address. It does not ask the DNS. */
     public boolean includes(String host) {
-        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+        InetAddress address = literal(host);
         if (address != null) {
-            return addresses.stream()
-                    .anyMatch(own -> Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(own)));
+            return addresses.stream().anyMatch(own -> address.equals(literal(own)));
         }
         String wanted = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         return names.stream().anyMatch(name -> matches(name, wanted));
+    }
+
+    private static @Nullable InetAddress literal(String host) {
+        try {
+            // The zone of an address has a meaning only on one machine.
+            return InetAddress.ofLiteral(host.replaceFirst("%[^\\]]*", ""));
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
     }
 
     /** One wildcard stands for characters of the first label. A name without a further label has none. */
