@@ -181,6 +181,13 @@ final class AdminServerTest {
     }
 
     @Test
+    void linesOfTheHeadMayEndInLineFeed() throws IOException {
+        start(10_000);
+        assertThat(send("GET /commands/echo HTTP/1.0\n\n")).contains(" 200 OK", "said");
+        assertThat(send("GET /health HTTP/1.1\nHost: x\n\n")).contains(" 200 OK");
+    }
+
+    @Test
     void refusesOtherPathsAndMethods() throws IOException {
         start(10_000);
         assertThat(request("GET", "/commands/nothing"))

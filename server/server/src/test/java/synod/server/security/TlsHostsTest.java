@@ -8,9 +8,12 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +83,41 @@ final class TlsHostsTest {
         assertThat(isAgreed(
                         tls.dial(ByteBufAllocator.DEFAULT, dialled, 8), tls.accept(ByteBufAllocator.DEFAULT, remote)))
                 .isEqualTo(isAgreed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shop_zk1, shop_zk1, true",
+        "SHOP_ZK1.shop_default., shop_zk1.shop_default, true",
+        "shop_zk1.example, *.example, true",
+        "shop_zk1, shop_zk2, false",
+        "shop_zk1, shop-zk1, false",
+        "shop_zk1, *, false",
+        "a.shop_zk1.example, *.example, false"
+    })
+    void nameWithAnUnderscoreIsVerified(String dialled, String certified, boolean isAgreed) throws Exception {
+        Tls tls = open(SelfMade.of("CN=" + dialled, Duration.ofDays(1), certified), "own");
+
+        assertThat(isAgreed(tls.dial(ByteBufAllocator.DEFAULT, dialled, 8), accept(tls)))
+                .isEqualTo(isAgreed);
+    }
+
+    @Test
+    void nameWithAnUnderscoreNeedsATrustedIssuer() throws Exception {
+        Tls own = open(SelfMade.of("CN=own", Duration.ofDays(1), "shop_zk1"), "own");
+        Tls other = open(SelfMade.of("CN=other", Duration.ofDays(1), "shop_zk1"), "other");
+
+        assertThat(isAgreed(own.dial(ByteBufAllocator.DEFAULT, "shop_zk1", 8), accept(other)))
+                .isFalse();
+    }
+
+    private Tls open(SelfMade made, String name) throws Exception {
+        Path place = Files.createDirectory(folder.resolve(name));
+        return Tls.open(made.settings(place, ClientCertificate.NONE, 5_000), Runnable::run);
+    }
+
+    private static SslHandler accept(Tls tls) {
+        return tls.accept(ByteBufAllocator.DEFAULT, new InetSocketAddress(InetAddress.getLoopbackAddress(), 7));
     }
 
     @ParameterizedTest
