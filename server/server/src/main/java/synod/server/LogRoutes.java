@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import synod.feature.audit.AuditLogger;
 
@@ -17,6 +18,16 @@ final class LogRoutes {
             List.of("admin", "audit", "backup", "clients", "disk", "limits", "locks", "mirror", "peers", "sasl", "tls");
 
     private static final String SERVER = "synod";
+
+    private static final String ZOOKEEPER = "org.apache.zookeeper.server";
+
+    /** ZooKeeper's loggers whose lines come from one of the parts here. */
+    private static final List<Map.Entry<String, String>> COUNTERPARTS = List.of(
+            Map.entry("admin", ZOOKEEPER + ".admin"),
+            Map.entry("clients", ZOOKEEPER + ".NIOServerCnxn"),
+            Map.entry("disk", ZOOKEEPER + ".persistence"),
+            Map.entry("peers", ZOOKEEPER + ".quorum"),
+            Map.entry("sasl", ZOOKEEPER + ".auth"));
 
     private final LoggerContext context;
 
@@ -32,6 +43,8 @@ final class LogRoutes {
      */
     boolean complete(Supplier<Appender<ILoggingEvent>> fallback) {
         keepAuditOnStandardOutputUnlessRouted();
+        COUNTERPARTS.forEach(pair -> followZooKeeper(pair.getKey(), List.of(pair.getValue())));
+        followZooKeeper(SERVER, List.of(ZOOKEEPER, "org.apache.zookeeper", "org.apache"));
         List<Logger> chain = chain(SERVER);
         boolean hasOutput = hasOutput(chain);
         if (!hasOutput) {
@@ -42,19 +55,35 @@ final class LogRoutes {
                 root.setLevel(Level.INFO);
             }
         }
-        PARTS.forEach(name -> followServer(context.getLogger(name)));
+        PARTS.forEach(name -> follow(context.getLogger(name), context.getLogger(SERVER)));
         return hasOutput;
     }
 
-    /** Gives a logger the settings that it would inherit if it were below {@code synod}. */
-    private void followServer(Logger part) {
-        Logger server = context.getLogger(SERVER);
-        if (part.getLevel() == null) {
-            part.setLevel(server.getLevel());
+    /** Gives a logger the settings of ZooKeeper's, nearest first. With outputs of its own, it takes only a level, or lines would repeat. */
+    private void followZooKeeper(String name, List<String> counterparts) {
+        Logger own = context.getLogger(name);
+        boolean hasOutputs = !outputs(own).isEmpty();
+        for (String counterpart : counterparts) {
+            if (hasOutputs) {
+                followLevel(own, context.getLogger(counterpart));
+            } else {
+                follow(own, context.getLogger(counterpart));
+            }
         }
-        if (part.isAdditive()) {
-            outputs(server).forEach(part::addAppender);
-            part.setAdditive(server.isAdditive());
+    }
+
+    /** Gives a logger the settings that it would inherit if it were below another one. */
+    private static void follow(Logger child, Logger parent) {
+        followLevel(child, parent);
+        if (child.isAdditive()) {
+            outputs(parent).forEach(child::addAppender);
+            child.setAdditive(parent.isAdditive());
+        }
+    }
+
+    private static void followLevel(Logger child, Logger parent) {
+        if (child.getLevel() == null) {
+            child.setLevel(parent.getLevel());
         }
     }
 

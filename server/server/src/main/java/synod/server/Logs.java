@@ -23,6 +23,7 @@ public final class Logs {
     private static final int QUEUE = 4096;
     private static final int FLUSH_MILLIS = 1000;
     private static final String CONFIGURATION = "logback.configurationFile";
+    private static final String MYID = "myid";
     private static final String PATTERN = "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %msg%n";
 
     private Logs() {}
@@ -72,6 +73,17 @@ public final class Logs {
         });
     }
 
+    /** Gives the id of this server to {@code %X{myid}}, which the patterns of ZooKeeper's files have. */
+    static void identify(LoggerContext context, String id) {
+        context.putObject(MYID, id);
+        // A reload empties the context.
+        context.addConfigurationEventListener(event -> context.putObject(MYID, id));
+    }
+
+    static void identify(int id) {
+        identify((LoggerContext) LoggerFactory.getILoggerFactory(), Integer.toString(id));
+    }
+
     private static void complete(LoggerContext context) {
         boolean hasOutput = new LogRoutes(context).complete(() -> console(context, "System.out", PATTERN));
         addQueues(context);
@@ -97,9 +109,11 @@ public final class Logs {
     }
 
     private static final class Queue extends AsyncAppender {
+        private final LoggerContext owner;
         private final Appender<ILoggingEvent> output;
 
         Queue(LoggerContext owner, Appender<ILoggingEvent> output, boolean showsCaller) {
+            this.owner = owner;
             this.output = output;
             setContext(owner);
             setName("queue of " + output.getName());
@@ -116,6 +130,10 @@ public final class Logs {
         /** The audit log counts its lost lines, or refuses writes. It must see that the output is slow. */
         @Override
         protected void append(ILoggingEvent event) {
+            // Each thread has its own values, and this is the thread of the caller.
+            if (owner.getObject(MYID) instanceof String id) {
+                owner.getMDCAdapter().put(MYID, id);
+            }
             if (event.getLoggerName().equals(AuditLogger.NAME)) {
                 output.doAppend(event);
             } else {

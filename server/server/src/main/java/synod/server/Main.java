@@ -21,6 +21,7 @@ import synod.replica.log.OtherVotersException;
 import synod.replica.log.UnusableStateException;
 import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
+import synod.server.config.PortClashes;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
 import synod.server.config.ZooConfig;
@@ -28,6 +29,7 @@ import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
 import synod.server.data.PrivateTmp;
+import synod.server.process.ClassArchive;
 import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
 import synod.server.process.JdkPreload;
@@ -134,7 +136,16 @@ public final class Main {
 
     private static ServerConfiguration readForStart(List<String> arguments, Logger log) throws IOException {
         ServerConfiguration configuration = read(arguments);
+        Ensemble ensemble = configuration.ensemble();
+        if (ensemble != null) {
+            Logs.identify(ensemble.self().value());
+        }
         logStart(log, configuration);
+        List<String> clashes = PortClashes.of(configuration);
+        if (!clashes.isEmpty()) {
+            throw new ConfigurationException(String.join("; ", clashes));
+        }
+        DataPaths.of(configuration).requireDirectories();
         DataFolderException.refuse(PrivateTmp.ofProcess(DataPaths.of(configuration)));
         Server.checkSettings(configuration);
         return configuration;
@@ -252,6 +263,7 @@ public final class Main {
                 release.build(),
                 Runtime.version(),
                 ProcessHandle.current().pid());
+        ClassArchive.problem().ifPresent(log::info);
         for (String warning : configuration.warnings()) {
             log.warn("{}", warning);
         }

@@ -2,16 +2,18 @@ package synod.server;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.client.tls.TlsConfigurationException;
 import synod.server.config.ConfigurationException;
 import synod.server.config.MetricsSettings;
+import synod.server.config.PortClashes;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolderException;
+import synod.server.data.DataPaths;
 import synod.server.security.AdminPortTls;
 import synod.server.security.ClientPortTls;
 import synod.server.security.PeerPortTls;
@@ -29,10 +31,14 @@ public final class SettingsTrial {
     /** The start of a line that has no refusal, but says what the trial cannot judge. */
     public static final String UNKNOWN = "unknown: ";
 
+    /** The start of a line about a setting with which the server starts, but does not do all that it says. */
+    public static final String WARNING = "warning: ";
+
     /** The trial loads fewer classes than a server, so it also passes in a heap in which no server starts. */
     private static final long SMALLEST_HEAP_MIB = 24;
 
     private final List<String> refusals = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private SettingsTrial() {}
 
@@ -57,7 +63,7 @@ public final class SettingsTrial {
         });
         Files.write(
                 Path.of(args[1]),
-                trial.refusals.stream()
+                Stream.concat(trial.refusals.stream(), trial.warnings.stream())
                         // The reader lists its problems below the name of the file.
                         .flatMap(String::lines)
                         .filter(line -> !line.equals(args[0] + ":"))
@@ -71,10 +77,7 @@ public final class SettingsTrial {
     private void rehearse(ServerConfiguration configuration) {
         attempt(() -> Server.checkSettings(configuration));
         refusals.addAll(PortClashes.of(configuration));
-        checkDirectory("dataDir", configuration.dataDirectory());
-        if (!configuration.journalDirectory().equals(configuration.dataDirectory())) {
-            checkDirectory("dataLogDir", configuration.journalDirectory());
-        }
+        attempt(DataPaths.of(configuration)::requireDirectories);
         ClientPortTls clients = configuration.clientTls();
         openStores(clients == null ? null : clients.settings());
         PeerPortTls peers = configuration.quorumTls();
@@ -97,18 +100,6 @@ public final class SettingsTrial {
         if (mib < SMALLEST_HEAP_MIB) {
             refusals.add(UNKNOWN + "whether the server starts with a heap of " + mib + " MiB. Raise -Xmx to at least "
                     + SMALLEST_HEAP_MIB + "m");
-        }
-    }
-
-    /** A start creates a missing directory, unless a file or a broken link is in its place or in that of a parent. */
-    private void checkDirectory(String key, Path directory) {
-        Path existing = directory.toAbsolutePath();
-        while (existing != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
-            existing = existing.getParent();
-        }
-        if (existing != null && !Files.isDirectory(existing)) {
-            String reason = Files.exists(existing) ? " is not a directory" : " is a link whose target is missing";
-            refusals.add(key + " cannot be used, because " + existing + reason);
         }
     }
 
@@ -138,7 +129,7 @@ public final class SettingsTrial {
 
     private void openStores(@Nullable TlsSettings settings) {
         if (settings != null) {
-            attempt(() -> Tls.open(settings, Runnable::run));
+            attempt(() -> Tls.open(settings, Runnable::run).warnings().forEach(line -> warnings.add(WARNING + line)));
         }
     }
 

@@ -38,17 +38,21 @@ final class LogRoutesTest {
 
     private void configure(String loggers) throws JoranException {
         context.setMDCAdapter(new LogbackMDCAdapter());
+        read(loggers, "%logger %msg%n");
+    }
+
+    private void read(String loggers, String pattern) throws JoranException {
         JoranConfigurator reader = new JoranConfigurator();
         reader.setContext(context);
         reader.doConfigure(new ByteArrayInputStream(
                 """
                 <configuration>
                   <appender name="file" class="ch.qos.logback.core.FileAppender">
-                    <file>%s</file><encoder><pattern>%%logger %%msg%%n</pattern></encoder>
+                    <file>%s</file><encoder><pattern>%s</pattern></encoder>
                   </appender>
                   %s
                 </configuration>
-                """.formatted(folder.resolve("log"), loggers).getBytes(StandardCharsets.UTF_8)));
+                """.formatted(folder.resolve("log"), pattern, loggers).getBytes(StandardCharsets.UTF_8)));
     }
 
     private boolean complete(String loggers) throws JoranException {
@@ -70,6 +74,11 @@ final class LogRoutesTest {
     @ValueSource(
             strings = {
                 "<logger name='synod' level='DEBUG'/>" + ROOT,
+                "<logger name='org.apache.zookeeper' level='DEBUG'/>" + ROOT,
+                "<logger name='org.apache.zookeeper'><appender-ref ref='file'/></logger>",
+                "<logger name='org.apache.zookeeper.server' level='DEBUG' additivity='false'>"
+                        + "<appender-ref ref='file'/></logger>" + ROOT,
+                "<logger name='synod' level='DEBUG'/><logger name='org.apache.zookeeper' level='OFF'/>" + ROOT,
                 "<logger name='synod' level='DEBUG'><appender-ref ref='file'/></logger>",
                 "<logger name='synod' level='DEBUG' additivity='false'><appender-ref ref='file'/></logger>" + ROOT
             })
@@ -87,7 +96,7 @@ final class LogRoutesTest {
             strings = {
                 "",
                 "<root level='INFO'><appender-ref ref='misspelled'/></root>",
-                "<logger name='org.apache.zookeeper'><appender-ref ref='file'/></logger>",
+                "<logger name='org.apache.zookeeper.ClientCnxn'><appender-ref ref='file'/></logger>",
                 "<logger name='synod' additivity='false'/>" + ROOT
             })
     void serverWithoutAnOutputGetsOne(String loggers) throws Exception {
@@ -97,6 +106,28 @@ final class LogRoutesTest {
         context.getLogger("peers").debug("detail");
 
         assertThat(fallback.list).extracting(ILoggingEvent::getMessage).containsExactly("one", "two");
+    }
+
+    @Test
+    void packagesOfZooKeeperSetTheLevelsOfTheirParts() throws Exception {
+        complete("<logger name='org.apache.zookeeper' level='WARN'/>"
+                + "<logger name='org.apache.zookeeper.server.quorum' level='DEBUG'/>" + ROOT);
+        List.of("synod", "peers", "disk").forEach(name -> context.getLogger(name).info("line"));
+
+        assertThat(lines()).containsExactly("peers line");
+    }
+
+    @Test
+    void everyThreadLogsWithTheIdAlsoAfterAReload() throws Exception {
+        configure(ROOT);
+        Logs.separate(context);
+        Logs.identify(context, "3");
+        context.reset();
+        read(ROOT, "[myid:%X{myid}] %msg%n");
+        Thread.ofPlatform().start(() -> context.getLogger("peers").info("line")).join();
+        context.stop();
+
+        assertThat(lines()).containsExactly("[myid:3] line");
     }
 
     @Test

@@ -47,6 +47,7 @@ final class SettingsCheck {
     private final @Nullable String launcher;
     private final ServerLaunch launch;
     private final List<String> refusals = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private final List<String> unknowns;
 
     SettingsCheck(Path config, @Nullable Path javaHome, ServerLaunch.Machine machine) {
@@ -66,7 +67,9 @@ final class SettingsCheck {
             out.println("Checking " + config + " with " + launch.environment().describe() + ".");
             out.println("The check loads no agent, no class archive and no data.");
             checkSettings(checkJava());
+            checkObjectHeaders();
         }
+        warnings.forEach(warning -> out.println("Warning: " + warning + "."));
         refusals.forEach(refusal -> out.println("Problem: " + refusal));
         unknowns.stream().distinct().forEach(unknown -> out.println("Not checked: " + unknown + "."));
         String release = Release.current().build();
@@ -85,7 +88,16 @@ final class SettingsCheck {
     JsonObject json() {
         return JsonObject.of("release", Release.current().build())
                 .with("problems", refusals)
+                .with("warnings", warnings)
                 .with("unchecked", unknowns.stream().distinct().toList());
+    }
+
+    private void checkObjectHeaders() {
+        String on = "-XX:+UseCompactObjectHeaders";
+        if (launch.options().lastIndexOf(on) > launch.options().lastIndexOf("-XX:-UseCompactObjectHeaders")) {
+            warnings.add("with " + on + ", Java 25.0.3 can corrupt a copied array (JDK-8380060), and so the data."
+                    + " Remove the option");
+        }
     }
 
     /** Returns the Java for the trial of the settings: the server's if it starts, or else that of this command. */
@@ -147,6 +159,8 @@ final class SettingsCheck {
             for (String line : Files.readAllLines(result)) {
                 if (line.startsWith(SettingsTrial.UNKNOWN)) {
                     unknowns.add(line.substring(SettingsTrial.UNKNOWN.length()));
+                } else if (line.startsWith(SettingsTrial.WARNING)) {
+                    warnings.add(line.substring(SettingsTrial.WARNING.length()));
                 } else {
                     refusals.add(line);
                 }

@@ -39,6 +39,7 @@ import synod.server.Features;
 import synod.server.config.AdminSettings;
 import synod.server.json.Json;
 import synod.server.json.JsonReader;
+import synod.server.process.ClassArchive;
 
 /** Implements {@code synod doctor}, which finds mistakes in the set-up of servers. */
 @Command(
@@ -102,6 +103,7 @@ public final class DoctorVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        ClassArchive.problem().ifPresent(problem -> spec.commandLine().getErr().println("synod: " + problem));
         List<String> subjects = new ArrayList<>();
         DoctorReport report = DoctorReport.EMPTY;
         try {

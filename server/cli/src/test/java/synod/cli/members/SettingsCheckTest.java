@@ -166,6 +166,28 @@ class SettingsCheckTest {
     }
 
     @Test
+    void settingsThatStartButDoHarmGetAWarning() throws Exception {
+        running("-XX:+UseCompactObjectHeaders");
+        String words = "-genkeypair -keyalg EC -dname CN=server -keystore keys.p12 -storepass password";
+        List<String> keytool = new ArrayList<>(List.of(NEW_JAVA + "/bin/keytool"));
+        keytool.addAll(List.of(words.split(" ", -1)));
+        Process keys = new ProcessBuilder(keytool)
+                .directory(home.toFile())
+                .start();
+        assertThat(keys.waitFor()).isZero();
+        set("secureClientPort=2281", "ssl.clientAuth=none");
+        set("ssl.keyStore.location=keys.p12", "ssl.keyStore.password=password");
+        set("ssl.ciphersuites=TLS_RSA_WITH_AES_128_GCM_SHA256,TLS_AES_128_GCM_SHA256");
+
+        Outcome outcome = check();
+
+        assertThat(outcome.text())
+                .contains("Warning: ssl.ciphersuites: this Java does not support TLS_RSA_WITH_AES_128_GCM_SHA256")
+                .contains("Warning: with -XX:+UseCompactObjectHeaders");
+        assertThat(outcome.code()).as(outcome.text()).isZero();
+    }
+
+    @Test
     void allProblemsOfTheFileAreListed() throws Exception {
         running(JAAS);
         set("fips-mode=true", "synod.keepaliveReplies=yes", "ssl.server.trustStore.pasword=" + SECRET);

@@ -69,7 +69,11 @@ final class DoctorVerbTest {
         assertThat(doctor(2, folder.toString())).contains("ERROR invalid-configuration");
         assertThat(doctor(2, file("\u001b[2J=\\u12"))).contains("four hexadecimal digits");
         assertThat(doctor(2, file("clientPort=0\ndataDir=" + folder.resolve("file"))))
-                .contains("folder-not-writable");
+                .contains("folder-not-writable", "dataDir cannot be used, because");
+        assertThat(doctor(2, file("server.1=a:1:2\nserver.2=b:1:2\ndataDir=" + folder.resolve("file"))))
+                .contains("dataDir cannot be used, because");
+        assertThat(doctor(2, file("clientPort=2181\nsynod.locks.port=2181\ndataDir=" + folder)))
+                .contains("port 2181 is used twice");
         assertThat(doctor(2, "--ensemble", "127.0.0.1:1")).contains("There is no HTTP answer from 127.0.0.1:1.");
         assertThat(doctor(2, "--kubernetes", file("kind: Service")))
                 .contains("kubectl get statefulsets,services -o json");

@@ -23,6 +23,7 @@ import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
 import synod.server.config.KnownKeys;
 import synod.server.config.OwnPort;
+import synod.server.config.PortClashes;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
 import synod.server.config.Timing;
@@ -30,6 +31,7 @@ import synod.server.config.ZooConfig;
 import synod.server.data.ApacheBlock;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
+import synod.server.data.DataPaths;
 import synod.server.data.DiskSpace;
 import synod.server.data.ServiceMark;
 import synod.server.data.Volume;
@@ -117,15 +119,24 @@ public final class DoctorCommand {
                 lines.put(entry.key(), isSecret ? "SECRET" : entry.value());
             });
             configuration = parser.parse(text, "", properties(javaOptions), DataFolder::readMyId);
+            DataPaths.of(configuration).requireDirectories();
         } catch (ConfigurationException e) {
             String message = String.valueOf(e.getMessage()).replaceFirst("^:\\s+", "");
             return ConfigurationChecks.ofRefused(List.of(message.split("\n {2}", -1)), lines, machine);
         } catch (DataFolderException e) {
-            return new DoctorReport(
-                    List.of(CheckArea.FOLDERS),
-                    List.of(FindingKind.FOLDER_NOT_WRITABLE.of(
+            boolean isDirectory = DataPaths.obstacle("dataDir", Path.of(lines.getOrDefault("dataDir", ""))) == null
+                    && DataPaths.obstacle("dataLogDir", Path.of(lines.getOrDefault("dataLogDir", ""))) == null;
+            DoctorFinding finding = isDirectory
+                    ? FindingKind.FOLDER_NOT_WRITABLE.of(
                             "The user " + machine.user() + " cannot read myid in dataDir " + lines.get("dataDir") + ".",
-                            "Run this check as the user of the server, and give the directory to that user.")));
+                            "Run this check as the user of the server, and give the directory to that user.")
+                    : FindingKind.FOLDER_NOT_WRITABLE.of(
+                            e.getMessage() + ".", "Name a directory, or remove what is in its place.");
+            return new DoctorReport(List.of(CheckArea.FOLDERS), List.of(finding));
+        }
+        List<String> clashes = PortClashes.of(configuration);
+        if (!clashes.isEmpty()) {
+            return ConfigurationChecks.ofRefused(clashes, lines, machine);
         }
         ProcessState process = process(configuration.dataDirectory(), javaOptions, machine);
         return Doctor.examine(setup(configuration, ServerList.EMPTY, features), process, machine, true)

@@ -1,19 +1,18 @@
-package synod.server;
+package synod.server.config;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
-import synod.server.config.OwnPort;
-import synod.server.config.ServerConfiguration;
-import synod.server.net.Sockets;
 
 /** Finds the ports that a configuration uses twice. It binds none, because the running server has them. */
-final class PortClashes {
+public final class PortClashes {
     private PortClashes() {}
 
     /** Returns a sentence for each clash that stops a start. One between the admin port and that of the metrics does not. */
-    static List<String> of(ServerConfiguration configuration) {
+    public static List<String> of(ServerConfiguration configuration) {
         List<String> clashes = new ArrayList<>();
         List<OwnPort> ports = OwnPort.allOf(configuration);
         for (int i = 0; i < ports.size(); i++) {
@@ -33,11 +32,16 @@ final class PortClashes {
         if (one.port() == 0 || one.port() != other.port()) {
             return false;
         }
-        InetAddress first = Sockets.resolve(one).getAddress();
-        InetAddress second = Sockets.resolve(other).getAddress();
+        InetAddress first = resolve(one);
+        InetAddress second = resolve(other);
         if (first == null || second == null) {
             return one.host().equals(other.host());
         }
         return first.equals(second) || first.isAnyLocalAddress() || second.isAnyLocalAddress();
+    }
+
+    private static @Nullable InetAddress resolve(HostPort address) {
+        return (address.host().isEmpty() ? new InetSocketAddress(0) : new InetSocketAddress(address.host(), 0))
+                .getAddress();
     }
 }

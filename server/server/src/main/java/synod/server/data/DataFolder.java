@@ -162,6 +162,7 @@ public final class DataFolder implements AutoCloseable {
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException e) {
+            DataPaths.requireDirectory("dataDir", dataDirectory);
             throw new DataFolderException(file + " cannot be read: " + e);
         }
     }

@@ -2,6 +2,7 @@ package synod.server.data;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +33,36 @@ public record DataPaths(Path dataDirectory, Path journalDirectory) {
 
     public static DataPaths of(ServerConfiguration configuration) {
         return new DataPaths(configuration.dataDirectory(), configuration.journalDirectory());
+    }
+
+    /**
+     * Returns why a start cannot use or create a directory: a file or a broken link is in its place, or in that of a parent. Otherwise null.
+     *
+     * @param key the setting that names it
+     */
+    public static @Nullable String obstacle(String key, Path directory) {
+        Path existing = directory.toAbsolutePath();
+        while (existing != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+            existing = existing.getParent();
+        }
+        if (existing == null || Files.isDirectory(existing)) {
+            return null;
+        }
+        return key + " cannot be used, because " + existing
+                + (Files.exists(existing) ? " is not a directory" : " is a link whose target is missing");
+    }
+
+    static void requireDirectory(String key, Path directory) {
+        String obstacle = obstacle(key, directory);
+        if (obstacle != null) {
+            throw new DataFolderException(obstacle);
+        }
+    }
+
+    /** @throws DataFolderException if one of the two has an {@link #obstacle} */
+    public void requireDirectories() {
+        requireDirectory("dataDir", dataDirectory);
+        requireDirectory("dataLogDir", journalDirectory);
     }
 
     /** Returns the places of a run. */

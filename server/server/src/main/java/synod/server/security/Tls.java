@@ -212,7 +212,7 @@ public final class Tls {
     }
 
     /** Returns the problems that did not prevent the last load. */
-    List<String> warnings() {
+    public List<String> warnings() {
         return Stream.concat(contexts.algorithmWarnings().stream(), contexts.keyWarnings().stream())
                 .toList();
     }

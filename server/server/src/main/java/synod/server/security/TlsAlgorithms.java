@@ -77,7 +77,8 @@ record TlsAlgorithms(List<String> protocols, List<String> cipherSuites, List<Str
                 known.add(found);
             }
         }
-        String problem = key + ": this Java does not support " + String.join(", ", unknown);
+        String problem = key + ": this Java does not support " + String.join(", ", unknown)
+                + ", or has disabled it in jdk.tls.disabledAlgorithms";
         if (known.isEmpty()) {
             throw new TlsConfigurationException(problem + "; it supports " + String.join(", ", supported));
         }
