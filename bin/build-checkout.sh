@@ -81,11 +81,16 @@ build_playground() {
 # Builds what the command in the arguments needs. Sets $lib to the directory of its jars, and $teaching to that of any teaching jars.
 build_for_command() {
     case "${1:-} ${2:-}" in
-        "sim "* | "lab "* | "bench "* | "tx demo" | "completion "* | "help sim" | "help lab" | "help bench")
+        "sim "* | "lab "* | "bench "* | "tx demo" | "help sim" | "help lab" | "help bench")
             # The benchmarks start servers.
             [ "$1" != bench ] || require_build server
             require_build teaching
             teaching=$built/lib
+            ;;
+        "completion "*)
+            # A shell runs it at each start. It knows the options of the teaching commands only while those are built.
+            choose_build teaching
+            if is_fresh; then teaching=$built/lib; else require_build server; fi
             ;;
         *) require_build server ;;
     esac

@@ -5,6 +5,7 @@ import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
+import synod.cli.client.LocaleText;
 import synod.cli.client.UsageException;
+import synod.cli.output.HumanText;
 import synod.cli.output.OutputException;
 import synod.cli.output.StandardOutput;
 import synod.cli.output.TerminalStream;
@@ -56,6 +59,7 @@ import synod.server.state.Release;
         })
 public final class Main implements Runnable {
     private static final List<String> VERSION = List.of("-V", "--version");
+    private static final String HELP = "help";
 
     // Picocli sets it before run() is called.
     @Spec
@@ -99,20 +103,17 @@ public final class Main implements Runnable {
 
     static int run(String... args) {
         Verb named = args.length == 0 ? null : find(Verbs.ALL, args[0]);
-        // Java has replaced the bytes that the locale cannot decode, so a znode would get other data than the user
-        // typed.
-        if (isClient(named) && String.join("", args).indexOf('\ufffd') >= 0) {
-            System.err.println("synod: an argument is not text in the encoding of the locale, "
-                    + System.getProperty("native.encoding")
-                    + ". For UTF-8, set LC_ALL=C.UTF-8. Other data can come from --file or the standard input");
+        // A znode or a file would get another text than the user has typed. The command of a lock gets the original
+        // bytes.
+        if (named != null && !named.name().equals("lock") && LocaleText.isDamaged(String.join("", args))) {
+            System.err.println("synod: " + LocaleText.refusal("an argument")
+                    + (isClient(named) ? ". Other data can come from --file or the standard input" : ""));
             return CommandLine.ExitCode.USAGE;
         }
-        // A single command starts faster if the other commands are not created.
-        List<Verb> needed = named == null || named.kind() == Verb.Kind.ABOUT_OTHERS ? Verbs.ALL : List.of(named);
         try (ClientCommands commands = new ClientCommands(Verbs.ofShell(Verbs.ALL))) {
             // In the encoding of the locale, a name could lose characters.
             return execute(
-                    line(needed, commands)
+                    line(Verbs.ALL, needed(named, List.of(args)), commands)
                             .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
                             .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8)),
                     args);
@@ -122,6 +123,16 @@ public final class Main implements Runnable {
         } catch (OutOfMemoryError e) {
             return OutOfMemory.report();
         }
+    }
+
+    /** Returns the verbs to create. Picocli needs some milliseconds for each one, and the list in the help needs none. */
+    static List<Verb> needed(@Nullable Verb named, List<String> args) {
+        if (named != null && !named.name().equals(HELP)) {
+            return named.kind() == Verb.Kind.ABOUT_OTHERS ? Verbs.ALL : List.of(named);
+        }
+        return Verbs.ALL.stream()
+                .filter(verb -> verb.name().equals(HELP) || args.contains(verb.name()))
+                .toList();
     }
 
     /**
@@ -189,10 +200,11 @@ public final class Main implements Runnable {
 
     /** Returns a command line with these verbs. Sessions that they open end with the process. */
     public static CommandLine line(List<Verb> verbs) {
-        return line(verbs, new ClientCommands(Verbs.ofShell(verbs)));
+        return line(verbs, verbs, new ClientCommands(Verbs.ofShell(verbs)));
     }
 
-    private static CommandLine line(List<Verb> verbs, ClientCommands commands) {
+    /** @param verbs those of {@code listed} that can be run */
+    static CommandLine line(List<Verb> listed, List<Verb> verbs, ClientCommands commands) {
         CommandLine line = new CommandLine(new Main());
         // Picocli passes the next settings to the commands that exist. Clients are added later, and keep their own
         // handlers.
@@ -200,6 +212,15 @@ public final class Main implements Runnable {
         line.setExecutionExceptionHandler((failure, command, result) -> {
             if (OutOfMemory.isCauseOf(failure)) {
                 return OutOfMemory.report();
+            }
+            if (failure instanceof InvalidPathException invalid) {
+                String name = "the file name " + HumanText.inline(invalid.getInput());
+                command.getErr()
+                        .println("synod: "
+                                + (LocaleText.isDamaged(name)
+                                        ? LocaleText.refusal(name)
+                                        : name + " is invalid: " + invalid.getReason()));
+                return CommandLine.ExitCode.USAGE;
             }
             // A command of a group can have the name of a shell command, as in "token create".
             if (line.equals(command.getParent()) && isClient(find(verbs, command.getCommandName()))) {
@@ -218,14 +239,14 @@ public final class Main implements Runnable {
             failure.printStackTrace(err);
             return CommandLine.ExitCode.SOFTWARE;
         });
-        line.setParameterExceptionHandler(new UnknownVerbs(line.getParameterExceptionHandler()));
+        line.setParameterExceptionHandler(new UnknownVerbs(listed, line.getParameterExceptionHandler()));
         // An argument such as @body.json is data, or it belongs to the command of "synod lock".
         line.setExpandAtFiles(false);
         add(line, verbs, commands, true);
         shareVersion(line);
         line.setExecutionStrategy(parsed -> executeParsed(verbs, parsed));
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(verbs));
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(listed));
         return line;
     }
 
@@ -244,18 +265,27 @@ public final class Main implements Runnable {
     }
 
     /** Reports unknown commands. Passes other errors of the command line to {@code others}. */
-    private record UnknownVerbs(IParameterExceptionHandler others) implements IParameterExceptionHandler {
+    private record UnknownVerbs(List<Verb> verbs, IParameterExceptionHandler others)
+            implements IParameterExceptionHandler {
         @Override
         public int handleParseException(ParameterException failure, String[] args) throws Exception {
             CommandLine line = failure.getCommandLine();
-            if (line.getParent() == null
+            if (!line.getSubcommands().isEmpty()
                     && failure instanceof UnmatchedArgumentException unmatched
                     && !unmatched.getUnmatched().get(0).startsWith("-")) {
                 String word = unmatched.getUnmatched().get(0);
+                List<String> names = verbs.stream()
+                        .filter(verb -> verb.command() != null)
+                        .map(Verb::name)
+                        .toList();
                 line.getErr()
                         .println("synod: "
-                                + UnknownVerb.atCommandLine(
-                                        word, line.getSubcommands().keySet()));
+                                + (line.getParent() == null
+                                        ? UnknownVerb.atCommandLine(word, names)
+                                        : UnknownVerb.inGroup(
+                                                line.getCommandSpec().qualifiedName(),
+                                                word,
+                                                line.getSubcommands().keySet())));
                 return CommandLine.ExitCode.USAGE;
             }
             return others.handleParseException(failure, args);

@@ -38,6 +38,7 @@ import synod.cli.shell.CdVerb;
 import synod.cli.status.DoctorVerb;
 import synod.cli.status.StatusVerb;
 import synod.cli.status.TopVerb;
+import synod.cli.tx.TxVerb;
 import synod.cli.znodes.AclVerb;
 import synod.cli.znodes.CountVerb;
 import synod.cli.znodes.CreateVerb;
@@ -109,13 +110,13 @@ public final class Verbs {
             Verb.of("journal", Group.CHANGE, JournalVerb.class),
             Verb.of("migrate", Group.CHANGE, MigrateVerb.class),
             Verb.of("mirror", Group.CHANGE, MirrorVerb.class),
-            Verb.of("sim", Group.PROTOCOLS, TeachingVerbs::sim),
-            Verb.of("lab", Group.PROTOCOLS, TeachingVerbs::lab),
-            Verb.of("tx", Group.PROTOCOLS, TeachingVerbs::txWithDemo),
-            Verb.of("bench", Group.PROTOCOLS, TeachingVerbs::bench),
+            Verb.of("sim", Group.PROTOCOLS, TeachingVerbs.SIM, TeachingVerbs::sim),
+            Verb.of("lab", Group.PROTOCOLS, TeachingVerbs.LAB, TeachingVerbs::lab),
+            Verb.of("tx", Group.PROTOCOLS, TxVerb.SUMMARY, TeachingVerbs::txWithDemo),
+            Verb.of("bench", Group.PROTOCOLS, TeachingVerbs.BENCH, TeachingVerbs::bench),
             Verb.shell("shell"),
             Verb.aboutOthers("completion", CompletionVerb.class),
-            Verb.aboutOthers("help", CommandLine.HelpCommand.class));
+            Verb.of("help", Group.COMMAND_LINE, CommandLine.HelpCommand.class));
 
     private Verbs() {}
 

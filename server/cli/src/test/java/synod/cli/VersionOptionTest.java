@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import synod.cli.shell.ClientCommands;
 
 @Tag("full")
 final class VersionOptionTest {
@@ -62,5 +63,17 @@ final class VersionOptionTest {
     void lockWithoutANamePrintsItsHelp() {
         assertThat(Main.execute(line, "lock", "--help")).isZero();
         assertThat(out.toString()).contains("Runs a command while holding a distributed lock.");
+    }
+
+    @Test
+    void versionAndHelpCreateNoOtherCommandAndListThemAll() {
+        List<Verb> needed = Main.needed(null, List.of("--version"));
+        assertThat(needed).map(Verb::name).containsExactly("help");
+
+        try (ClientCommands commands = new ClientCommands(Verbs.ofShell(Verbs.ALL))) {
+            String help = Main.line(Verbs.ALL, needed, commands).getUsageMessage();
+            assertThat(help).isEqualTo(line.getUsageMessage()).contains("Prints the state of each server.");
+        }
+        assertThat(Main.needed(null, List.of("help", "top"))).map(Verb::name).containsExactly("top", "help");
     }
 }

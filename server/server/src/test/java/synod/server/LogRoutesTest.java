@@ -112,7 +112,8 @@ final class LogRoutesTest {
     void packagesOfZooKeeperSetTheLevelsOfTheirParts() throws Exception {
         complete("<logger name='org.apache.zookeeper' level='WARN'/>"
                 + "<logger name='org.apache.zookeeper.server.quorum' level='DEBUG'/>" + ROOT);
-        List.of("synod", "peers", "disk").forEach(name -> context.getLogger(name).info("line"));
+        List.of("synod", "peers", "disk")
+                .forEach(name -> context.getLogger(name).info("line"));
 
         assertThat(lines()).containsExactly("peers line");
     }

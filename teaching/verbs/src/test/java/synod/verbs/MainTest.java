@@ -104,7 +104,7 @@ final class MainTest {
         assertThat(line.getUsageMessage()).containsPattern("(?s)Locks:.*greet +Greets.*Protocols and");
         assertThat(line.execute("completion", "bash")).isZero();
         assertThat(out.toString()).contains("greet");
-        assertThat(line.execute("gret")).isEqualTo(2);
+        assertThat(line.execute("greeet")).isEqualTo(2);
         assertThat(err.toString()).contains("did you mean synod greet?");
     }
 
@@ -190,6 +190,9 @@ final class MainTest {
     @CsvSource(delimiter = '|', textBlock = """
             frobnicate                    | unknown command "frobnicate"; synod --help lists all commands
             gte                           | unknown command "gte"; did you mean synod get?
+            member lsit                   | unknown command "lsit"; did you mean synod member list?
+            locks acl lsit                | did you mean synod locks acl list?
+            upgrade frobnicate            | synod upgrade has check, finish, status
             --frobnicate                  | Unknown option
             sim chess                     | "chess" cannot be simulated
             sim paxos --seeds 0           | --seeds must be at least 1

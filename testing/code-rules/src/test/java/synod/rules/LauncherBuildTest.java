@@ -89,7 +89,7 @@ class LauncherBuildTest {
         "lab, teaching/verbs",
         "tx demo, teaching/verbs",
         "help lab, teaching/verbs",
-        "completion bash, teaching/verbs",
+        "completion bash, server/cli",
         "bench, server/cli teaching/verbs"
     })
     void commandBuildsOnlyItsModulesAndOnlyOnce(String words, String modules) throws IOException {

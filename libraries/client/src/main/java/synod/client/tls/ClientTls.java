@@ -69,7 +69,8 @@ public final class ClientTls {
      */
     public static X509ExtendedTrustManager serverTrust(@Nullable StoreFile trust) {
         try {
-            return new ContainerNameTrust((X509ExtendedTrustManager) trustManagerFactory(trust).getTrustManagers()[0]);
+            return new ContainerNameTrust(
+                    (X509ExtendedTrustManager) trustManagerFactory(trust).getTrustManagers()[0]);
         } catch (GeneralSecurityException e) {
             throw new TlsConfigurationException(
                     (trust == null ? "TLS" : trust.label()) + " cannot be used: " + e.getMessage());

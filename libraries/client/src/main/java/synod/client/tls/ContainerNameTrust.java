@@ -34,7 +34,8 @@ public final class ContainerNameTrust extends X509ExtendedTrustManager {
         try {
             java.checkServerTrusted(chain, type, socket);
         } catch (CertificateException e) {
-            checkAgain(e, chain, type, ((SSLSocket) socket).getHandshakeSession().getPeerHost());
+            checkAgain(
+                    e, chain, type, ((SSLSocket) socket).getHandshakeSession().getPeerHost());
         }
     }
 

@@ -37,7 +37,8 @@ final class MasterChannels implements AutoCloseable {
     /** Uses only the API that all transports of gRPC have, so that the application can choose one. */
     private static ManagedChannel open(LockServer server, LockClientSettings.@Nullable Tls tls) {
         return Grpc.newChannelBuilderForAddress(server.address(), server.port(), credentials(tls))
-                // gRPC takes an authority with an underscore as a whole for the host, which no certificate has with a port.
+                // gRPC takes an authority with an underscore as a whole for the host, which no certificate has with a
+                // port.
                 .overrideAuthority(server.name().replaceFirst("(_.*):[0-9]+$", "$1"))
                 .proxyDetector(address -> null)
                 .disableServiceConfigLookUp()

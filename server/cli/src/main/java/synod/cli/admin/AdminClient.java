@@ -118,8 +118,7 @@ public final class AdminClient {
         }
         String first = token == null ? authorization : token;
         boolean hasToken = first != null && first.regionMatches(true, 0, "bearer ", 0, "bearer ".length());
-        AdminClient other =
-                new AdminClient(network, scheme, address, hasToken || digest == null ? first : digest);
+        AdminClient other = new AdminClient(network, scheme, address, hasToken || digest == null ? first : digest);
         other.secondLogin = hasToken ? digest : null;
         return other;
     }
@@ -152,7 +151,8 @@ public final class AdminClient {
         if (member != null && method.equals("GET")) {
             requireAwake(member);
         }
-        Request request = request(method, API + route + encoded(znode) + query(arguments), "", atLeast(SNAPSHOT_TIMEOUT));
+        Request request =
+                request(method, API + route + encoded(znode) + query(arguments), "", atLeast(SNAPSHOT_TIMEOUT));
         if (secondLogin != null) {
             request.headers().put("Synod-Login", secondLogin);
         }
@@ -236,8 +236,7 @@ public final class AdminClient {
     /** Sends a body to a route below {@code /api/v1}, and returns the fields as {@link #slowApi} does. */
     JsonPart post(String route, Map<String, String> arguments, String content) throws InterruptedException {
         return fieldsOrRefusal(
-                send(request("POST", API + route + query(arguments), content, atLeast(PAGE_TIMEOUT))),
-                route);
+                send(request("POST", API + route + query(arguments), content, atLeast(PAGE_TIMEOUT))), route);
     }
 
     private static String encoded(String znode) {
@@ -373,7 +372,9 @@ public final class AdminClient {
             advice = reason + "). If the server runs, name its admin.serverPort with --admin HOST:PORT";
         } else {
             advice = reason + "). Check that this is the admin.serverPort of a running server. "
-                    + (isSecure() ? "With admin.needClientAuth, add --tls-key" : "If it uses TLS, add --tls-trust FILE");
+                    + (isSecure()
+                            ? "With admin.needClientAuth, add --tls-key"
+                            : "If it uses TLS, add --tls-trust FILE");
         }
         return new AdminException(
                 AdminException.NOT_CONNECTED, what + " from the admin port " + address + " (" + advice, cause);
@@ -397,7 +398,9 @@ public final class AdminClient {
                 throw new AdminException(
                         AdminException.FAILED,
                         "the server refused: it does not serve clients. "
-                                + (mayBeStale ? "It has not loaded any data, or is too old for --stale" : WITHOUT_QUORUM));
+                                + (mayBeStale
+                                        ? "It has not loaded any data, or is too old for --stale"
+                                        : WITHOUT_QUORUM));
             }
             Path file = Files.isDirectory(target) ? target.resolve(name(answer).toString()) : target;
             save(answer, file, Long.parseLong(size));

@@ -17,6 +17,7 @@ import synod.cli.client.LocalEnsemble;
 import synod.cli.client.ServerOption;
 import synod.cli.client.TlsOptions;
 import synod.cli.client.UsageException;
+import synod.cli.output.HumanText;
 import synod.client.Servers;
 import synod.client.Transport;
 import synod.client.internal.text.TypedText;
@@ -185,7 +186,9 @@ public final class AdminLogin {
             authorization = file == null ? null : authorization(file);
             shared = new AdminClient.Network(
                     // Without TLS options, only an address with https:// pays for loading TLS.
-                    tls.isUsed() ? checked(tls::transport) : (socket, server) -> tls.secure().wrap(socket, server),
+                    tls.isUsed()
+                            ? checked(tls::transport)
+                            : (socket, server) -> tls.secure().wrap(socket, server),
                     Duration.ofMillis(replyMillis(AdminClient.DEFAULT_TIMEOUT_MILLIS)),
                     Duration.ofMillis(replyMillis(AdminClient.DEFAULT_PIECE_MILLIS)));
             network = shared;
@@ -208,7 +211,7 @@ public final class AdminLogin {
     }
 
     /** Returns the token of a file, or else its first other login. The passwords of SASL never leave in a header. */
-    private static @Nullable String authorization(Path file) {
+    private @Nullable String authorization(Path file) {
         List<String> lines;
         try {
             lines = TypedText.read(file)
@@ -217,7 +220,10 @@ public final class AdminLogin {
                     .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                     .toList();
         } catch (IOException e) {
-            throw new AdminException(AdminException.USAGE, "cannot read --auth-file: " + e);
+            throw new AdminException(
+                    AdminException.USAGE,
+                    "cannot read " + (authFile == null ? "SYNOD_AUTH_FILE" : "--auth-file") + ": "
+                            + HumanText.inline(e.toString()));
         }
         String chosen = lines.stream()
                 .filter(ConnectionOptions::isToken)

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import synod.cli.output.HumanText;
 
 /**
  * The maximum length of an input that a command keeps in its memory.
@@ -32,7 +33,7 @@ public record InputLimit(long maxBytes) {
             check(file, Files.size(path));
             return read(file, in);
         } catch (NoSuchFileException e) {
-            throw new UsageException("there is no file " + file);
+            throw new UsageException("there is no file " + HumanText.inline(file));
         }
     }
 

@@ -9,6 +9,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -58,7 +59,13 @@ public record LocalEnsemble(
     }
 
     private static Stream<LocalEnsemble> running() {
-        String[] names = folder().toFile().list();
+        String[] names;
+        try {
+            names = folder().toFile().list();
+        } catch (InvalidPathException e) {
+            // The locale cannot express the home directory, as under cron. No command needs it otherwise.
+            return Stream.empty();
+        }
         return Arrays.stream(names == null ? new String[0] : names)
                 .map(name -> read(folder().resolve(name)))
                 .filter(Objects::nonNull);

@@ -8,10 +8,20 @@ import org.jspecify.annotations.Nullable;
 public final class OptionDefaults {
     private OptionDefaults() {}
 
-    /** Returns the value of a variable, or null. */
+    /**
+     * Returns the value of a variable, or null. A line break at its end does not count: secrets of Kubernetes and files from Windows leave one.
+     *
+     * @throws UsageException if the locale cannot decode it
+     */
     public static @Nullable String text(String variable) {
         String value = System.getenv(variable);
-        return value == null || value.isBlank() ? null : value;
+        if (value == null || value.isBlank()) {
+            return null;
+        }
+        if (LocaleText.isDamaged(value)) {
+            throw new UsageException(LocaleText.refusal(variable));
+        }
+        return value.replaceFirst("[\\r\\n]+\\z", "");
     }
 
     static @Nullable Path file(String variable) {

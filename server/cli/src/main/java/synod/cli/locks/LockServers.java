@@ -155,12 +155,12 @@ final class LockServers {
     }
 
     private @Nullable String namedLocks() {
-        String named = locks == null && !ensemble.isGiven() ? System.getenv("SYNOD_LOCKS") : locks;
+        String named = locks == null && !ensemble.isGiven() ? OptionDefaults.text("SYNOD_LOCKS") : locks;
         return named == null || named.isBlank() ? null : named;
     }
 
     private List<String> logins() {
-        String typed = auth == null && authFile == null ? System.getenv("SYNOD_LOCKS_AUTH") : auth;
+        String typed = auth == null && authFile == null ? OptionDefaults.text("SYNOD_LOCKS_AUTH") : auth;
         try {
             if (readLogins == null) {
                 readLogins = ConnectionOptions.logins(typed == null ? List.of() : List.of(typed), authFile);

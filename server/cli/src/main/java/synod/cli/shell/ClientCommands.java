@@ -2,6 +2,8 @@ package synod.cli.shell;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +49,14 @@ public final class ClientCommands implements AutoCloseable {
                 TerminalStream.of(new FileOutputStream(FileDescriptor.err), TerminalStream.isTerminal('e')),
                 TerminalStream.isTerminal('o'));
         return single(verb, options, context);
+    }
+
+    /** Returns the class of a verb, which has its annotations. */
+    public static Class<?> typeOf(Function<VerbContext, Object> verb) {
+        OutputStream nowhere = OutputStream.nullOutputStream();
+        return verb.apply(new SingleCommand(
+                        new ConnectionOptions(), InputStream.nullInputStream(), nowhere, nowhere, false))
+                .getClass();
     }
 
     /** Creates the command that opens a shell. */

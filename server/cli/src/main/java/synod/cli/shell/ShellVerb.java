@@ -44,7 +44,7 @@ import synod.client.internal.text.UnreadableTextException;
             "  synod shell --server a:2181,b:2181 --auth digest:bob:secret",
             "  printf 'create /a\\nset /a 1\\n' | synod shell"
         })
-final class ShellVerb implements Callable<Integer> {
+public final class ShellVerb implements Callable<Integer> {
     private final Map<String, Function<VerbContext, Object>> verbs;
     private final boolean isInteractive;
     private final boolean isTerminal;

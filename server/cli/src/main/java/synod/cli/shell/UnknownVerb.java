@@ -71,6 +71,15 @@ public final class UnknownVerb {
         return message(word, "synod ", verbs, "synod --help lists all commands");
     }
 
+    /** Returns the message for an unknown word after a group such as {@code synod member}. */
+    public static String inGroup(String group, String word, Collection<String> verbs) {
+        String nearest = nearest(word, verbs);
+        return "unknown command \"" + HumanText.inline(word) + "\"; "
+                + (nearest == null
+                        ? group + " has " + String.join(", ", verbs)
+                        : "did you mean " + group + " " + nearest + "?");
+    }
+
     private static String message(String word, String prefix, Collection<String> verbs, String otherwise) {
         String start = "unknown command \"" + HumanText.inline(word) + "\"; ";
         String hint = hint(word, prefix);

@@ -7,7 +7,7 @@ import picocli.CommandLine.Spec;
 /** Command {@code synod tx}, the group of the transaction commands. */
 @Command(
         name = "tx",
-        description = "Inspects and resolves distributed transactions.",
+        description = TxVerb.SUMMARY,
         mixinStandardHelpOptions = true,
         subcommands = {
             OutcomeVerbs.ListOutcomes.class,
@@ -18,6 +18,8 @@ import picocli.CommandLine.Spec;
         },
         footer = {"", "Examples:", "  synod tx list bank", "  synod tx demo --help"})
 public final class TxVerb implements Runnable {
+    public static final String SUMMARY = "Inspects and resolves distributed transactions.";
+
     // Picocli sets it before run().
     @Spec
     @SuppressWarnings("NullAway.Init")

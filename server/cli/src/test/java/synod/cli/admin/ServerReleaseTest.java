@@ -27,8 +27,11 @@ final class ServerReleaseTest {
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final HttpServer port = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    private final AdminClient client =
-            new AdminClient(new AdminClient.Network(Transport.PLAIN, Duration.ofMinutes(1), Duration.ofMinutes(1)), "http://", "127.0.0.1:" + port.getAddress().getPort(), null);
+    private final AdminClient client = new AdminClient(
+            new AdminClient.Network(Transport.PLAIN, Duration.ofMinutes(1), Duration.ofMinutes(1)),
+            "http://",
+            "127.0.0.1:" + port.getAddress().getPort(),
+            null);
 
     ServerReleaseTest() throws IOException {}
 

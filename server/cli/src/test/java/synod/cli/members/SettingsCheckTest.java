@@ -171,9 +171,7 @@ class SettingsCheckTest {
         String words = "-genkeypair -keyalg EC -dname CN=server -keystore keys.p12 -storepass password";
         List<String> keytool = new ArrayList<>(List.of(NEW_JAVA + "/bin/keytool"));
         keytool.addAll(List.of(words.split(" ", -1)));
-        Process keys = new ProcessBuilder(keytool)
-                .directory(home.toFile())
-                .start();
+        Process keys = new ProcessBuilder(keytool).directory(home.toFile()).start();
         assertThat(keys.waitFor()).isZero();
         set("secureClientPort=2281", "ssl.clientAuth=none");
         set("ssl.keyStore.location=keys.p12", "ssl.keyStore.password=password");

@@ -11,7 +11,8 @@ public final class ClassArchive {
         String file = System.getProperty("launcher.archive");
         return file == null || System.getProperty("java.vm.info", "").contains("sharing")
                 ? Optional.empty()
-                : Optional.of("starts are slower, because Java cannot use the class archive " + file
-                        + ". It is damaged, or does not fit the JVM options. If you delete it, a later start creates a new one");
+                : Optional.of(
+                        "starts are slower, because Java cannot use the class archive " + file
+                                + ". It is damaged, or does not fit the JVM options. If you delete it, a later start creates a new one");
     }
 }

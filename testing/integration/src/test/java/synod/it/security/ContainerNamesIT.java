@@ -37,10 +37,13 @@ class ContainerNamesIT {
         return outcome.out();
     }
 
-    private void start(ServerProcess server, CertificateAuthority authority, int securePort, int lockPort, int adminPort)
+    private void start(
+            ServerProcess server, CertificateAuthority authority, int securePort, int lockPort, int adminPort)
             throws Exception {
         server.editConfiguration(text -> text.replaceAll("server\\.(\\d)=127.0.0.1", "server.$1=shop_zk$1"));
-        authority.issueFor("shop_zk" + server.id(), "CN=server").write(server.folder().resolve("own.p12"));
+        authority
+                .issueFor("shop_zk" + server.id(), "CN=server")
+                .write(server.folder().resolve("own.p12"));
         for (String prefix : List.of("ssl.", "ssl.quorum.")) {
             server.configure(prefix + "handshakeDetectionTimeoutMillis=60000");
             server.configure(prefix + "keyStore.location=own.p12");
@@ -60,8 +63,8 @@ class ContainerNamesIT {
         Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost shop_zk1 shop_zk2 shop_other\n");
         Path password = Files.writeString(folder.resolve("password"), CertificateAuthority.SECRET);
         try (CertificateAuthority authority = new CertificateAuthority("CN=authority");
-                Cluster cluster =
-                        Cluster.prepare(new Shape(Product.SYNOD, 2), List.of("sslQuorum=true", "ssl.clientAuth=none"))) {
+                Cluster cluster = Cluster.prepare(
+                        new Shape(Product.SYNOD, 2), List.of("sslQuorum=true", "ssl.clientAuth=none"))) {
             String tls = " --tls-trust " + authority.writeTrust(folder.resolve("trust.p12")) + " --tls-password-file "
                     + password;
             int secure = Ports.free();
