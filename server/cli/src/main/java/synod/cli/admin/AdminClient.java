@@ -65,7 +65,7 @@ public final class AdminClient {
     private static final Set<Integer> TRANSIENT = Set.of(429, 502, 503, 504);
 
     /**
-     * What all clients of a command share.
+     * The settings that all clients of a command share.
      *
      * @param secure the transport for {@code https://}
      * @param replyTimeout the wait for an ordinary reply, and the shortest wait for a slow one
