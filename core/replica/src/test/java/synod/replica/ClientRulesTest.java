@@ -9,6 +9,7 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.replica.log.CloseReason;
+import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.SaslMode;
 import synod.tree.ErrorCode;
@@ -29,6 +30,16 @@ final class ClientRulesTest {
 
     private TestClient another() {
         return TestClient.connect(ensemble, node(), TIMEOUT);
+    }
+
+    @Test
+    void aWriteIsAuditedAlthoughItsClientHasLeft() {
+        TestClient client = connect(ClientRules.DEFAULTS.withAudit(true));
+        client.send(OpCode.CREATE, TestClient.createBody("/a", "", 0));
+        client.disconnect();
+        ensemble.run(100);
+        assertThat(another().get("/a", false).error()).isZero();
+        assertThat(node().notes).filteredOn(ClientNote.Audited.class::isInstance).hasSize(1);
     }
 
     @Test

@@ -3,6 +3,7 @@ package synod.feature;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.server.http.AdminCallers;
 import synod.server.http.Route;
 import synod.server.metrics.MetricsSink;
 
@@ -29,8 +30,8 @@ public interface OpenFeature extends AutoCloseable {
     /** Reports that the node runs and all ports are open. */
     default void onStarted() {}
 
-    /** Reports a decision about a caller of the admin port, see {@code AdminCallers.Listener}. */
-    default void onCommand(@Nullable String user, String address, String command, boolean isAllowed) {}
+    /** Reports a decision about a caller of the admin port, for a protected command or a refusal. */
+    default void onCommand(AdminCallers.Attempt attempt) {}
 
     /** Returns the open ports for clients, for a log line. */
     default List<String> listensAt() {

@@ -145,8 +145,7 @@ final class HttpPorts implements AutoCloseable {
                 tokens,
                 replicated,
                 context.background(),
-                (user, address, command, isAllowed) ->
-                        features.forEach(feature -> feature.onCommand(user, address, command, isAllowed)));
+                attempt -> features.forEach(feature -> feature.onCommand(attempt)));
         return new AdminServer.Commands(
                 context.loop(),
                 routes.stream()

@@ -35,8 +35,12 @@ import synod.zab.Zxid;
  * transaction with the session and the number of the request. The transactions of one server have the order of its requests.
  */
 final class ForwardedWrites implements CommandLog, Writes, Turn {
-    /** @param waiter the connection that waits for the result; 0 if there is none */
-    private record Pending(long session, int cxid, long waiter, long bytes, WantedStats stats) {}
+    /**
+     * @param waiter the connection that waits for the result; 0 if there is none
+     * @param audited the write of a client, if this server audits it. The leader's transaction lacks its identities
+     */
+    private record Pending(
+            long session, int cxid, long waiter, long bytes, WantedStats stats, @Nullable ForwardedRequest audited) {}
 
     /** @param bytes the memory that counts against the window; 0 for a packet that has no transaction as its result */
     private record Unsent(QuorumPacket packet, long bytes) {}
@@ -48,6 +52,7 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
 
     private final SessionIds ids;
     private final Consumer<QuorumPacket> leader;
+    private final boolean isAudited;
     private long windowBytes;
 
     /** Packets that wait until the leader has ordered earlier requests. The limit for requests of clients bounds them. */
@@ -82,7 +87,9 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
      * @param leader sends a packet to the leader, if there is a connection
      * @param windowBytes the limit for requests that are sent and have no result yet
      */
-    ForwardedWrites(SessionIds ids, Sessions sessions, Consumer<QuorumPacket> leader, long windowBytes) {
+    ForwardedWrites(
+            SessionIds ids, Sessions sessions, Consumer<QuorumPacket> leader, long windowBytes, boolean isAudited) {
+        this.isAudited = isAudited;
         this.windowBytes = windowBytes;
         this.ids = ids;
         this.sessions = sessions;
@@ -132,9 +139,12 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     }
 
     private void forward(long session, int cxid, int type, Bytes body, List<Identity> identities) {
-        QuorumPacket packet = new ForwardedRequest(session, cxid, type, body, identities).packet();
+        ForwardedRequest request = new ForwardedRequest(session, cxid, type, body, identities);
+        QuorumPacket packet = request.packet();
         long bytes = ZabMemory.cost(packet);
-        pending.addLast(new Pending(session, cxid, submitter, bytes, WantedStats.of(type, body)));
+        // Only the operations of clients have identities.
+        ForwardedRequest audited = isAudited && !identities.isEmpty() ? request : null;
+        pending.addLast(new Pending(session, cxid, submitter, bytes, WantedStats.of(type, body), audited));
         pendingBytes += bytes;
         send(packet, bytes);
     }
@@ -215,6 +225,10 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
             pendingBytes -= first.bytes;
             waiter = first.waiter;
             result = first.stats.addTo(next);
+            ForwardedRequest audited = first.audited;
+            if (audited != null) {
+                state.announce(audited.session(), audited.identities(), audited.type(), audited.body());
+            }
         }
         state.apply(result);
         waiter = 0;

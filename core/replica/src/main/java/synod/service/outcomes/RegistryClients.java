@@ -1,9 +1,14 @@
 package synod.service.outcomes;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Note;
+import synod.registry.GlobalId;
 import synod.registry.RegistryCommand;
 import synod.registry.RegistryRequest;
 import synod.replica.log.CallPort;
@@ -11,6 +16,7 @@ import synod.replica.log.ClientSide;
 import synod.replica.log.CommandLog;
 import synod.replica.log.ServingMode;
 import synod.service.outcomes.state.OutcomeRegistry;
+import synod.service.zookeeper.ClientNote.AuditedCall;
 import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
@@ -32,10 +38,23 @@ final class RegistryClients implements ClientSide {
         this.log = log;
     }
 
-    /** Takes the calls of the clients of the ZooKeeper service from now on. */
-    void serve(Tree tree, LongSupplier ensemble) {
+    /**
+     * Takes the calls of the clients of the ZooKeeper service from now on.
+     *
+     * @param audit takes the notes for the audit log; null without one
+     */
+    void serve(Tree tree, LongSupplier ensemble, @Nullable Consumer<Note> audit) {
         calls.register(RegistryRequest.SERVICE, (caller, body) -> {
-            ErrorCode refusal = refusal(tree, caller.identities(), body);
+            RegistryRequest request;
+            try {
+                request = RegistryRequest.decode(body);
+            } catch (MalformedBytesException e) {
+                return ErrorCode.BAD_ARGUMENTS;
+            }
+            ErrorCode refusal = refusal(tree, caller.identities(), request);
+            if (audit != null) {
+                audit(caller, request, refusal, audit);
+            }
             if (refusal == ErrorCode.OK) {
                 OutcomeRegistry.write(log.begin(), caller.xid(), caller.session(), ensemble.getAsLong(), body);
                 log.submit(caller.connection());
@@ -53,13 +72,27 @@ final class RegistryClients implements ClientSide {
         }
     }
 
-    private ErrorCode refusal(Tree tree, List<Identity> identities, Bytes body) {
-        RegistryRequest request;
-        try {
-            request = RegistryRequest.decode(body);
-        } catch (MalformedBytesException e) {
-            return ErrorCode.BAD_ARGUMENTS;
+    /** Reports the commands of operators. Those of transaction managers are as frequent as their transactions. */
+    private static void audit(CallPort.Sender caller, RegistryRequest request, ErrorCode refusal, Consumer<Note> sink) {
+        Map.Entry<String, GlobalId> action = switch (request.command()) {
+            case RegistryCommand.Abort abort -> Map.entry("tx.abort", abort.id());
+            case RegistryCommand.Forget forget -> Map.entry("tx.forget", forget.id());
+            case RegistryCommand.Relocate relocate -> Map.entry("tx.relocate", relocate.id());
+            default -> null;
+        };
+        if (action != null) {
+            sink.accept(new AuditedCall(
+                    caller.session(),
+                    caller.identities(),
+                    action.getKey(),
+                    List.of(
+                            Map.entry("realm", request.realm()),
+                            Map.entry("transaction", action.getValue().toString())),
+                    refusal == ErrorCode.OK ? AuditedCall.Result.INVOKED : AuditedCall.Result.FAILURE));
         }
+    }
+
+    private ErrorCode refusal(Tree tree, List<Identity> identities, RegistryRequest request) {
         if (log.turn().featureLevel() < request.command().featureLevel()) {
             // A server of the last release gives the same answer.
             return ErrorCode.BAD_ARGUMENTS;

@@ -43,7 +43,8 @@ public final class RegistryService implements Service<OutcomeRegistry> {
     @Override
     public ClientSide clientSide(OutcomeRegistry registry, ServiceContext context) {
         RegistryClients clients = new RegistryClients(registry, context.log(), context.calls());
-        clients.serve(zookeeper.state().tree(), context.ensembleId());
+        boolean isAudited = zookeeper.settings().rules().isAudited();
+        clients.serve(zookeeper.state().tree(), context.ensembleId(), isAudited ? context.port()::note : null);
         return clients;
     }
 

@@ -1,7 +1,9 @@
 package synod.service.zookeeper;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LogLine;
@@ -10,6 +12,7 @@ import synod.replica.log.CloseReason;
 import synod.service.zookeeper.tree.SoftLimit;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
+import synod.tree.Paths;
 import synod.tree.Reply;
 import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
@@ -133,6 +136,60 @@ public sealed interface ClientNote extends Note {
      * @param request valid during the call only
      */
     record Audited(long session, List<Identity> identities, Request request, Reply reply) implements ClientNote {
+        @Override
+        public LogLine logLine() {
+            // The audit log has it.
+            return LogLine.NONE;
+        }
+    }
+
+    /**
+     * A client of this server has asked for a change other than a write of znodes. Reported only if {@link ClientRules#isAudited}.
+     *
+     * @param identities the identities of the client, with its address first
+     * @param details the subject and the change, by their keys in the audit log. They have neither data nor secrets
+     */
+    record AuditedCall(
+            long session,
+            List<Identity> identities,
+            String operation,
+            List<Map.Entry<String, String>> details,
+            Result result)
+            implements ClientNote {
+        /** The results, named as in ZooKeeper's audit log. */
+        public enum Result {
+            SUCCESS,
+            FAILURE,
+            /** The server has accepted the call, and does not report its outcome. */
+            INVOKED;
+
+            public static Result of(boolean isSuccess) {
+                return isSuccess ? SUCCESS : FAILURE;
+            }
+        }
+
+        /** Returns the note for a {@code reconfig}. */
+        public static AuditedCall of(
+                long session, List<Identity> identities, ClientRequest.Reconfig request, Result result) {
+            List<Map.Entry<String, String>> details = new ArrayList<>();
+            details.add(Map.entry("znode", Paths.text(Paths.CONFIG)));
+            addList(details, "joining", request.joiningServers());
+            addList(details, "leaving", request.leavingServers());
+            addList(details, "members", request.newMembers());
+            return new AuditedCall(session, identities, "reconfig", details, result);
+        }
+
+        private static void addList(List<Map.Entry<String, String>> details, String key, @Nullable Bytes servers) {
+            if (servers != null) {
+                details.add(Map.entry(key, Paths.text(servers)));
+            }
+        }
+
+        /** Returns the note for the same call, once its outcome is known. */
+        public AuditedCall ended(boolean isSuccess) {
+            return new AuditedCall(session, identities, operation, details, Result.of(isSuccess));
+        }
+
         @Override
         public LogLine logLine() {
             // The audit log has it.

@@ -333,8 +333,8 @@ final class UndoVerbsTest {
         assertThat(audit).content().containsPattern("ada,undo-0x\\w+\t.*operation=delete\tznode=/c");
         assertThat(audit)
                 .content()
-                .containsOnlyOnce("operation=preview./api/v1/undo/\tresult=success")
-                .containsOnlyOnce("operation=admin./api/v1/undo/\tresult=success");
+                .containsOnlyOnce("operation=preview./api/v1/undo/\targuments=")
+                .containsOnlyOnce("operation=admin./api/v1/undo/\targuments=");
     }
 
     @Test

@@ -9,6 +9,7 @@ import synod.feature.FeatureContext;
 import synod.feature.OpenFeature;
 import synod.server.config.KeyGroup;
 import synod.server.data.Volume;
+import synod.server.http.AdminCallers;
 import synod.server.loop.LimitReason;
 import synod.server.loop.NodeView;
 import synod.server.metrics.Metric;
@@ -48,10 +49,27 @@ public final class AuditFeature implements Feature {
                         : new AuditFile(file, Volume.share(file, 8, AuditFile.MAX_TOTAL_BYTES) / AuditFile.FILES),
                 isFull -> node.limitWrites(LimitReason.AUDIT, isFull ? WriteLimit.ALL : WriteLimit.NONE));
         context.host().auditTo(log::onNote);
-        return new Open(log);
+        return new Open(log, node);
     }
 
-    private record Open(AuditLog log) implements OpenFeature {
+    /** Compares the members with those that it has last seen. For the event loop only. */
+    private static final class MemberWatch {
+        /** Null until the server first serves clients, because it replays earlier changes before that. */
+        private @Nullable List<String> known;
+
+        void check(NodeView node, AuditLog log) {
+            if (node.replica() == null || (known == null && !node.isServing())) {
+                return;
+            }
+            List<String> present = node.servers().text().lines().toList();
+            if (known != null && !known.equals(present)) {
+                log.onMembers(known, present);
+            }
+            known = present;
+        }
+    }
+
+    private record Open(AuditLog log, NodeView node) implements OpenFeature {
         @Override
         public void metrics(MetricsSink sink) {
             sink.one(AUDIT_DROPPED, log.dropped());
@@ -60,11 +78,13 @@ public final class AuditFeature implements Feature {
         @Override
         public void onStarted() {
             log.onServer("serverStart", "success");
+            MemberWatch members = new MemberWatch();
+            node.follow(0, node::membersVersion, () -> members.check(node, log));
         }
 
         @Override
-        public void onCommand(@Nullable String user, String address, String command, boolean isAllowed) {
-            log.onCommand(user, address, command, isAllowed);
+        public void onCommand(AdminCallers.Attempt attempt) {
+            log.onCommand(attempt);
         }
 
         @Override

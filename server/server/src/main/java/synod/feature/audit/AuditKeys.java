@@ -21,7 +21,7 @@ public final class AuditKeys {
             "synod.audit.onFull",
             AuditSettings.WhenFull.DROP,
             "if logging falls behind, `drop` discards lines (`synod_audit_dropped_total`), while `refuse`"
-                    + " rejects writes with SystemError, so that none goes unaudited");
+                    + " rejects writes of znodes with SystemError, so that none goes unaudited");
 
     /** The keys. They give no settings if there is no audit log. */
     public static final KeyGroup<AuditSettings> GROUP =

@@ -65,11 +65,21 @@ final class AuditLine {
         return results.results().stream().anyMatch(result -> result instanceof Reply.Failed);
     }
 
+    static AuditLine of(ClientNote.AuditedCall call) {
+        AuditLine line = begin(call.session(), call.identities()).with("operation", call.operation());
+        call.details().forEach(detail -> line.with(detail.getKey(), detail.getValue()));
+        return line.with("result", call.result().name().toLowerCase(Locale.ROOT));
+    }
+
     private static AuditLine begin(ClientNote.Audited write) {
+        return begin(write.session(), write.identities());
+    }
+
+    private static AuditLine begin(long session, List<Identity> identities) {
         return new AuditLine()
-                .with("session", "0x" + Long.toHexString(write.session()))
-                .with("user", users(write.identities()))
-                .with("ip", text(write.identities().get(0).id()));
+                .with("session", "0x" + Long.toHexString(session))
+                .with("user", users(identities))
+                .with("ip", identities.isEmpty() ? null : text(identities.getFirst().id()));
     }
 
     private static void add(List<AuditLine> lines, ClientNote.Audited write, Request request, Reply reply) {

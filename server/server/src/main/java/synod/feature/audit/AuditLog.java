@@ -1,5 +1,6 @@
 package synod.feature.audit;
 
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
+import synod.server.http.AdminCallers;
 import synod.service.zookeeper.ClientNote;
 
 /**
@@ -78,6 +80,8 @@ final class AuditLog implements AutoCloseable {
             for (AuditLine line : AuditLine.of(write)) {
                 add(line);
             }
+        } else if (note instanceof ClientNote.AuditedCall call) {
+            add(AuditLine.of(call));
         } else if (note instanceof ClientNote.EphemeralsEnded ended && wallMillis - ended.atMillis() < recentMillis) {
             for (Bytes path : ended.paths()) {
                 add(new AuditLine()
@@ -95,18 +99,30 @@ final class AuditLog implements AutoCloseable {
         add(new AuditLine().with("user", owner).with("operation", operation).with("result", result));
     }
 
-    /**
-     * Adds a line about an administrative command.
-     *
-     * @param user the name of the caller; null if it is unknown
-     * @param address the IP address of the caller
-     */
-    void onCommand(@Nullable String user, String address, String command, boolean isAllowed) {
+    /** Adds a line about a change of the members, whatever has caused it. A changed entry is both removed and added. */
+    void onMembers(List<String> before, List<String> after) {
         add(new AuditLine()
-                .with("user", user == null ? "<NA>" : user)
-                .with("ip", address)
-                .with("operation", command)
-                .with("result", isAllowed ? "success" : "failure"));
+                .with("user", owner)
+                .with("operation", "membersChanged")
+                .with("removed", missing(before, after))
+                .with("added", missing(after, before))
+                .with("result", "success"));
+    }
+
+    private static @Nullable String missing(List<String> entries, List<String> others) {
+        List<String> missing =
+                entries.stream().filter(entry -> !others.contains(entry)).toList();
+        return missing.isEmpty() ? null : String.join(",", missing);
+    }
+
+    /** Adds a line about an administrative command. */
+    void onCommand(AdminCallers.Attempt attempt) {
+        add(new AuditLine()
+                .with("user", attempt.user() == null ? "<NA>" : attempt.user())
+                .with("ip", attempt.address())
+                .with("operation", attempt.command())
+                .with("arguments", attempt.arguments().isEmpty() ? null : String.join(" ", attempt.arguments()))
+                .with("result", attempt.isAllowed() ? "success" : "failure"));
     }
 
     private void add(AuditLine line) {

@@ -3,6 +3,7 @@ package synod.server.http;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -36,16 +37,18 @@ public final class AdminCallers {
     /** The values of the header {@code Host} that no name server controls. */
     private static final Pattern LITERAL_HOST = Pattern.compile("(localhost|[0-9.]*|\\[.*\\])(:[0-9]*)?");
 
-    /** Receiver of the protected commands and of all refusals. */
-    public interface Listener {
-        /**
-         * Reports a decision.
-         *
-         * @param user the name of the caller; null if it is unknown
-         * @param address the IP address of the caller
-         */
-        void onCommand(@Nullable String user, String address, String command, boolean isAllowed);
-    }
+    /** These arguments can hold a password or its hash, if only by mistake. */
+    private static final Set<String> SECRET_ARGUMENTS = Set.of("acl", "author", "credentials", "from");
+
+    /**
+     * A protected command or a refusal.
+     *
+     * @param user the name of the caller; null if it is unknown
+     * @param address the IP address of the caller
+     * @param arguments those of an allowed command that its route declares, each as {@code name=value}, without secrets
+     */
+    public record Attempt(
+            @Nullable String user, String address, String command, List<String> arguments, boolean isAllowed) {}
 
     /**
      * @param user the name for the audit log; null if it is unknown
@@ -63,8 +66,9 @@ public final class AdminCallers {
      *
      * @param isPreview true if it only shows what another method would do
      * @param isForOutages true for diagnosis and recovery, which {@link StaleState} does not restrict
+     * @param arguments the names of its arguments
      */
-    record Purpose(boolean isPreview, boolean isForOutages) {}
+    record Purpose(boolean isPreview, boolean isForOutages, List<String> arguments) {}
 
     /** @param takesRootOwners true if all permissions on the root znode may replace the role */
     private record Need(AdminRole role, boolean takesRootOwners, Purpose purpose) {}
@@ -76,7 +80,7 @@ public final class AdminCallers {
     private final AcceptedTokens tokens;
     private final ReplicatedTokens replicated;
     private final Background background;
-    private final Listener listener;
+    private final Consumer<Attempt> listener;
     private final AddressDelays delays = new AddressDelays();
     private int delayed;
 
@@ -89,7 +93,7 @@ public final class AdminCallers {
             AcceptedTokens tokens,
             ReplicatedTokens replicated,
             Background background,
-            Listener listener) {
+            Consumer<Attempt> listener) {
         this.rules = rules;
         this.access = access;
         this.node = node;
@@ -130,7 +134,7 @@ public final class AdminCallers {
         if (reduced == null) {
             return full;
         }
-        Need viewer = new Need(AdminRole.VIEWER, false, new Purpose(false, true));
+        Need viewer = new Need(AdminRole.VIEWER, false, new Purpose(false, true, List.of()));
         return (request, then) -> {
             if (request.authorization() == null) {
                 reduced.handle(request, then);
@@ -211,13 +215,21 @@ public final class AdminCallers {
             // The path after the prefix of an admin's route names its subject, such as a session.
             String subject = needed.role == AdminRole.ADMIN ? request.rest().substring(1) : "";
             String operation = (needed.purpose.isPreview ? "preview." : "admin.") + request.name() + subject;
-            listener.onCommand(decision.user, request.address(), operation, refusal == null);
+            List<String> arguments = refusal == null ? auditedArguments(request, needed.purpose) : List.of();
+            listener.accept(new Attempt(decision.user, request.address(), operation, arguments, refusal == null));
         }
         if (refusal == null) {
             allowed.handle(request, needsState ? state.marking(then) : then);
         } else {
             then.accept(refusal);
         }
+    }
+
+    private static List<String> auditedArguments(AdminRequest request, Purpose purpose) {
+        return purpose.arguments.stream()
+                .filter(name -> request.arguments().containsKey(name) && !SECRET_ARGUMENTS.contains(name))
+                .map(name -> name + "=" + request.arguments().get(name))
+                .toList();
     }
 
     private Decision decide(AdminRequest request, Need needed, @Nullable Node replica) {

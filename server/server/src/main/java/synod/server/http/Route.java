@@ -19,7 +19,11 @@ public final class Route {
      * @param examples one example for each argument, as {@code name=value}
      */
     record Operation(
-            String method, List<String> examples, RouteRole role, String description, AdminCommand.Handler handler) {}
+            String method, List<String> examples, RouteRole role, String description, AdminCommand.Handler handler) {
+        List<String> argumentNames() {
+            return examples.stream().map(example -> example.split("=", 2)[0]).toList();
+        }
+    }
 
     private final List<String> names = new ArrayList<>();
     private final List<Operation> operations = new ArrayList<>();
@@ -143,7 +147,7 @@ public final class Route {
             boolean isForOutages = role == RouteRole.OPEN || recovers || (diagnoses && isFirst);
             callers.protect(
                             role,
-                            new AdminCallers.Purpose(previews && isFirst, isForOutages),
+                            new AdminCallers.Purpose(previews && isFirst, isForOutages, operation.argumentNames()),
                             guard.apply(operation.handler),
                             forStrangers)
                     .handle(request, then);

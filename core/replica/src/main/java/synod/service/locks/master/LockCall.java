@@ -1,6 +1,7 @@
 package synod.service.locks.master;
 
 import org.jspecify.annotations.Nullable;
+import synod.service.zookeeper.ClientNote.AuditedCall;
 
 /** A call of a client, or of the master itself, that waits for the log. */
 final class LockCall {
@@ -16,6 +17,10 @@ final class LockCall {
 
     /** The change that the command makes; null if no cache can contain the old state. */
     CacheInvalidation.@Nullable HeldChange change;
+
+    /** The note that the result completes; null if the call is not audited. */
+    @Nullable
+    AuditedCall audit;
 
     /** True if the log has the command. */
     boolean isSubmitted;

@@ -48,6 +48,7 @@ final class LockClients implements ClientSide, LockObserver {
     private final ClientPort port;
     private final long maxBytes;
     private final List<Bytes> requiredSchemes;
+    private final boolean isAudited;
     private final LockAnswers answers;
     private final LockReads reads;
     final LimitedCalls limited;
@@ -73,7 +74,9 @@ final class LockClients implements ClientSide, LockObserver {
             ClientPort port,
             long maxBytes,
             List<Bytes> requiredSchemes,
+            boolean isAudited,
             LongSupplier ensemble) {
+        this.isAudited = isAudited;
         this.requiredSchemes = requiredSchemes;
         this.maxBytes = maxBytes;
         this.table = table;
@@ -261,17 +264,27 @@ final class LockClients implements ClientSide, LockObserver {
         FailOver failOver = caller.master().failOver;
         // A client that closes its session sends no further KeepAlive, and so never acknowledges this master.
         boolean isEarly = !failOver.isSettled(lease.session) && command.kind() != LockCommand.Kind.END_SESSION;
+        LockCall call = LockCall.of(caller);
+        // A deleted node has no path when the result arrives.
+        call.audit = isAudited ? LockAudit.of(table, lease.session, command) : null;
         if (!CommandProperties.isAllowed(command, lease.session)) {
             answers.send(caller, LockStatus.BAD_ARGUMENT, 0);
         } else if (isEarly || failOver.isInDoubt(CommandProperties.decidingLock(command))) {
             answers.send(caller, LockStatus.TAKING_OVER, 0);
         } else if (!LockRights.maySubmit(table, command)) {
+            audit(call, LockStatus.NO_PERMISSION);
             answers.send(caller, LockStatus.NO_PERMISSION, 0);
         } else {
             if (command instanceof LockCommand.Release release) {
                 lease.closeHandle(release.handle());
             }
-            change(caller.master(), LockCall.of(caller), command);
+            change(caller.master(), call, command);
+        }
+    }
+
+    private void audit(LockCall call, LockStatus status) {
+        if (call.audit != null) {
+            port.note(call.audit.ended(status == LockStatus.OK));
         }
     }
 
@@ -461,6 +474,7 @@ final class LockClients implements ClientSide, LockObserver {
         if (call == null) {
             return;
         }
+        audit(call, status);
         if (call.change != null) {
             call.change.end();
         }

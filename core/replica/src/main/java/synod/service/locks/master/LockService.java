@@ -69,6 +69,7 @@ public final class LockService implements Service<LockTable> {
                 context.port(),
                 settings.limits().lockBytes(),
                 settings.rules().requiredSchemes(),
+                settings.rules().isAudited(),
                 context.ensembleId());
         context.flowControl().accept(clients.limited);
 

@@ -10,6 +10,7 @@ import synod.replica.members.MemberChanges;
 import synod.replica.members.list.InvalidServersException;
 import synod.replica.members.list.ServerList;
 import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.ClientNote.AuditedCall.Result;
 import synod.service.zookeeper.ReconfigRules;
 import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.tree.Tree;
@@ -63,10 +64,12 @@ final class Reconfigurations {
         try {
             wanted = check(request);
         } catch (InvalidServersException e) {
+            audit(connection, request, Result.FAILURE);
             refuse(connection, xid, e.code(), String.valueOf(e.getMessage()));
             return;
         }
         if (wanted == null) {
+            audit(connection, request, Result.FAILURE);
             refuse(connection, xid, refusal(request));
             return;
         }
@@ -125,6 +128,8 @@ final class Reconfigurations {
     private void onOutcome(
             ClientState connection, int xid, ClientRequest.Reconfig request, MemberChanges.Outcome outcome) {
         waiting = null;
+        boolean isKnown = outcome != MemberChanges.Outcome.UNKNOWN;
+        audit(connection, request, isKnown ? Result.of(outcome == MemberChanges.Outcome.DONE) : Result.INVOKED);
         PendingRequests.Paused earlier = connection.paused;
         if (earlier == null || connection.gone) {
             return;
@@ -145,6 +150,12 @@ final class Reconfigurations {
             case UNKNOWN -> clients.close(connection, CloseReason.NOT_SERVING);
         }
         paused.accept(connection, earlier.early());
+    }
+
+    private void audit(ClientState connection, ClientRequest.Reconfig request, Result result) {
+        if (server.settings.rules().isAudited()) {
+            server.held.note(ClientNote.AuditedCall.of(connection.session, connection.identities(), request, result));
+        }
     }
 
     /** Keeps the session of the waiting client, whose pings are not read. */

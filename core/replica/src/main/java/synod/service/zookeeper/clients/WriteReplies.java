@@ -1,10 +1,15 @@
 package synod.service.zookeeper.clients;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.InvariantViolationException;
+import synod.kernel.MalformedBytesException;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.CommandLog;
 import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.ClientNote.AuditedCall.Result;
 import synod.service.zookeeper.commands.WriteResults;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.SessionExpiry;
@@ -12,10 +17,14 @@ import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.LimitPaths;
 import synod.service.zookeeper.tree.Znode;
 import synod.tree.ErrorCode;
+import synod.tree.Identity;
 import synod.tree.Paths;
 import synod.tree.Reply;
 import synod.tree.Request;
+import synod.wire.zookeeper.ClientRequest;
+import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.ReplyEncoder;
+import synod.wire.zookeeper.RequestDecoder;
 
 /** Answers the clients of this server whose requests the log has applied, and triggers watches. */
 final class WriteReplies implements WriteResults {
@@ -32,8 +41,10 @@ final class WriteReplies implements WriteResults {
     private final ClientPort port;
     private final boolean isAudited;
 
-    /** The request of the next result, if writes are audited. */
-    private @Nullable Request decoded;
+    private record Audit(long session, List<Identity> identities, int type, Bytes body) {}
+
+    /** The request of the next result, if writes are audited and this server has submitted it. */
+    private @Nullable Audit pendingAudit;
 
     /** True if the next result is a refusal because the data is full, and not because of a quota. */
     private boolean isDataFull;
@@ -84,8 +95,10 @@ final class WriteReplies implements WriteResults {
     }
 
     @Override
-    public void onDecoded(Request request) {
-        decoded = isAudited ? request : null;
+    public void onRequest(long session, List<Identity> identities, int type, Bytes body) {
+        if (isAudited && log.waiter() != 0) {
+            pendingAudit = new Audit(session, identities, type, body);
+        }
     }
 
     @Override
@@ -102,6 +115,8 @@ final class WriteReplies implements WriteResults {
                 ReplyEncoder.written(replies.forWrite(connection), xid, zxid, shown);
             }
             router.onAnswered(connection);
+        }
+        if (isAudited && log.waiter() != 0) {
             audit(connection, reply);
         }
         isDataFull = false;
@@ -115,11 +130,26 @@ final class WriteReplies implements WriteResults {
         ReplyEncoder.data(replies.to(connection), xid, zxid, members);
     }
 
-    private void audit(ClientState connection, Reply reply) {
-        Request request = decoded;
-        if (request != null) {
-            decoded = null;
-            port.note(new ClientNote.Audited(connection.session, connection.identities(), request, reply));
+    /** @param connection null if the client has not waited for the result */
+    private void audit(@Nullable ClientState connection, Reply reply) {
+        Audit audit = pendingAudit;
+        pendingAudit = null;
+        if (audit == null) {
+            return;
+        }
+        // The log does not have the id of a local session.
+        long session = connection == null ? audit.session : connection.session;
+        try {
+            if (audit.type == OpCode.RECONFIG) {
+                var request = (ClientRequest.Reconfig) new RequestDecoder(false).decode(audit.type, audit.body);
+                Result result = Result.of(reply instanceof Reply.Configured);
+                port.note(ClientNote.AuditedCall.of(session, audit.identities, request, result));
+            } else {
+                Request request = RequestDecoder.write(audit.type, audit.body);
+                port.note(new ClientNote.Audited(session, audit.identities, request, reply));
+            }
+        } catch (MalformedBytesException e) {
+            throw new InvariantViolationException("this server has submitted a malformed write: " + e.getMessage());
         }
     }
 

@@ -87,9 +87,9 @@ final class ClientOperation extends TreeTransaction {
         }
         try {
             Request request = RequestDecoder.write(type, Objects.requireNonNull(body));
-            results.onDecoded(request);
             Caller caller = new Caller(
                     session, identities.decode(Objects.requireNonNull(encodedIdentities)), isBounded, featureLevel);
+            results.onRequest(session, caller.identities(), type, body);
             HistoryRecorder recorder = state.recorder();
             if (recorder != null) {
                 recorder.onRequest(request, caller.identities());

@@ -1,9 +1,12 @@
 package synod.service.zookeeper.commands;
 
+import java.util.List;
+import synod.kernel.Bytes;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.TransactionReplay;
 import synod.tree.ErrorCode;
+import synod.tree.Identity;
 import synod.tree.Reply;
 import synod.tree.Txn;
 import synod.wire.zookeeper.OrderedTransaction;
@@ -28,6 +31,11 @@ public final class OrderedTransactions {
     /** Returns the number of changes that did not fit the tree, see {@link TransactionReplay#misfits}. */
     public long misfits() {
         return replay.misfits();
+    }
+
+    /** Names the request of the next transaction, see {@link WriteResults#onRequest}. */
+    public void announce(long session, List<Identity> identities, int type, Bytes body) {
+        state.results().onRequest(session, identities, type, body);
     }
 
     /** Applies the next transaction. */

@@ -1,8 +1,10 @@
 package synod.service.zookeeper.commands;
 
+import java.util.List;
+import synod.kernel.Bytes;
 import synod.service.zookeeper.tree.Changes;
+import synod.tree.Identity;
 import synod.tree.Reply;
-import synod.tree.Request;
 
 /**
  * The results of the requests that the log applies, in the order of the log. The methods are called on every server, also
@@ -12,8 +14,12 @@ public interface WriteResults {
     /** The next request is about to be applied. The state is the one after everything that was chosen before it. */
     default void beforeRequest() {}
 
-    /** The next result is that of this request. Not called if the request cannot be decoded. */
-    default void onDecoded(Request request) {}
+    /**
+     * The next result is that of this request. With ZAB, only the server that has received it knows it, and only if it audits.
+     *
+     * @param body valid until that result
+     */
+    default void onRequest(long session, List<Identity> identities, int type, Bytes body) {}
 
     /**
      * A write was applied or refused.

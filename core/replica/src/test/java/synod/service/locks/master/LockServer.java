@@ -56,7 +56,7 @@ final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
     }
 
     LockServer(long masterBytes) {
-        clients = new LockClients(table, this, this, masterBytes, requiredSchemes, () -> 0);
+        clients = new LockClients(table, this, this, masterBytes, requiredSchemes, false, () -> 0);
         clients.advance(now, 0);
         clients.onConnected(1, Paths.of("127.0.0.1"), List.of());
     }
