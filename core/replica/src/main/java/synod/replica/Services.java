@@ -163,6 +163,10 @@ public final class Services {
                     + (guarded.size() > 1 ? " and the other paths that synod guard lists" : "")
                     + ": run synod guard remove for each guarded path");
         }
+        if (zookeeper().tree().hasInheritedAcls() && !dropped.contains("inheritance")) {
+            obstacles.add("ZAB has no inherited ACLs, so new znodes in the marked subtrees would be open to everyone:"
+                    + " let their applications name an ACL, and add --drop inheritance");
+        }
         others.forEach(other -> obstacles.addAll(other.obstaclesToZab(dropped)));
         return obstacles;
     }

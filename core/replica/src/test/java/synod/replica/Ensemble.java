@@ -29,6 +29,7 @@ import synod.replica.snapshot.SnapshotTransfers;
 import synod.replica.wire.peer.PeerCodec;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.load.FlowSettings;
+import synod.service.mirror.tasks.MirrorPort;
 import synod.service.work.WorkMeter;
 import synod.service.zookeeper.SaslStep;
 import synod.service.zookeeper.ZooKeeperSettings;
@@ -72,6 +73,10 @@ final class Ensemble {
 
     /** True if the journals keep the records that snapshots have replaced. */
     boolean keepsJournals;
+
+    /** The port of the servers that start from now on; null for servers without the tasks of mirrors. */
+    @Nullable
+    MirrorPort mirrorPort;
 
     Ensemble(Membership configuration, UnaryOperator<ZooKeeperSettings> settings) {
         this(configuration, settings, FlowSettings.TINY);
@@ -401,6 +406,11 @@ final class Ensemble {
 
         private long workNanos() {
             return (work().steps() - turnBeginSteps) * nanosPerStep;
+        }
+
+        @Override
+        public @Nullable MirrorPort mirrors() {
+            return mirrorPort;
         }
 
         @Override

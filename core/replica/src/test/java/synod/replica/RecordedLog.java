@@ -156,10 +156,12 @@ final class RecordedLog {
         Ensemble.Node leader = ensemble.leader();
         leader.crash();
         ensemble.run(TIMEOUT);
+        ensemble.mirrorPort = SeventhLevelCommands.SILENT_PORT;
         leader.start();
         ensemble.runUntilServing();
         connect(1).create("/end", "", 0);
         changeTokens();
+        new SeventhLevelCommands(ensemble, leader).send();
         ensemble.run(TIMEOUT);
     }
 

@@ -38,6 +38,7 @@ import synod.service.mirror.state.SourceFence;
 import synod.service.outcomes.state.OutcomeRegistry;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.access.InheritedAcls;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
@@ -228,6 +229,22 @@ class ServicesTest {
         Server server = new Server(FeatureLevel.SECOND).useRegistry();
         assertThat(server.services.obstaclesToZab(Set.of())).isEmpty();
         assertThat(server.services.use()).isNotEqualTo(Services.Use.UNWRITTEN);
+    }
+
+    @Test
+    void aSwitchToZabNamesInheritedAclsAsALoss() {
+        Services services = new Server(FeatureLevel.SEVENTH).services;
+        assertThat(services.obstaclesToZab(Set.of())).isEmpty();
+        services.zookeeper()
+                .tree()
+                .execute(
+                        new Request.SetAcl(Paths.ROOT, InheritedAcls.marked(Acl.READ_ONLY), -1),
+                        new Caller(1, List.of(), false, FeatureLevel.SEVENTH),
+                        1L << 40,
+                        0,
+                        new Changes());
+        assertThat(services.obstaclesToZab(Set.of("locks"))).singleElement().asString().contains("--drop inheritance");
+        assertThat(services.obstaclesToZab(Set.of("inheritance"))).isEmpty();
     }
 
     @Test

@@ -358,10 +358,11 @@ public final class MigrateVerb {
                     String to,
             @Option(
                             names = "--drop",
-                            paramLabel = "locks,tokens",
+                            paramLabel = "LIST",
                             defaultValue = "",
                             description =
-                                    "Deletes the lock service's state, the replicated tokens, or both. ZAB supports neither.")
+                                    "Gives up what ZAB lacks, separated by commas: locks (the lock service's state), tokens"
+                                            + " (the replicated ones), inheritance (of ACLs).")
                     String drop,
             @Option(
                             names = "--accept-pause",

@@ -24,6 +24,8 @@ import synod.client.Call;
 import synod.client.Client;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
+import synod.service.zookeeper.access.InheritedAcls;
+import synod.tree.Acl;
 import synod.tree.Stat;
 
 /**
@@ -104,8 +106,11 @@ public final class WriteBack {
             if (data == null || list == null) {
                 return null;
             }
-            // An empty list allows everything in ZooKeeper.
-            return new Znode(data, list.acl().isEmpty() ? AccessRule.OPEN : list.acl());
+            // ZooKeeper refuses the mark of inherited ACLs, and an empty list allows everything there.
+            List<AccessRule> rules = list.acl().stream()
+                    .filter(rule -> !InheritedAcls.MARK.equals(Acl.of(rule.permissions(), rule.scheme(), rule.id())))
+                    .toList();
+            return new Znode(data, rules.isEmpty() ? AccessRule.OPEN : rules);
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminException;
@@ -28,6 +29,7 @@ import synod.client.ServerErrorException;
 import synod.kernel.Bytes;
 import synod.server.api.JsonObject;
 import synod.server.json.Json;
+import synod.service.zookeeper.access.InheritedAcls;
 import synod.service.zookeeper.restore.RestorePlan;
 import synod.service.zookeeper.restore.RestoreStep;
 import synod.service.zookeeper.restore.Restorer;
@@ -53,6 +55,9 @@ final class SubtreeUpdate {
 
     /** The znodes whose ACL this update has set, with its version afterwards. */
     private final Map<String, Integer> ownAversions = new HashMap<>();
+
+    /** Accepts the znodes that are open before and after the update. A new child of another znode could inherit its ACL. */
+    private Predicate<String> staysOpen = path -> false;
 
     private @Nullable ServerErrorException firstRefusal;
     private @Nullable String doubt;
@@ -118,6 +123,7 @@ final class SubtreeUpdate {
         RestorePlan plan = new RestorePlan(withoutClosed(saved, tree.unreadable(), rights), present, deletes, rights);
         List<RestoreStep> changes = plan.changes();
         stats = tree.stats();
+        staysOpen = path -> isOpen(saved.get(path)) && (!present.containsKey(path) || isOpen(present.get(path)));
         total = changes.size();
         if (!changes.isEmpty() && stats.isEmpty()) {
             requireParent(client, root);
@@ -155,6 +161,10 @@ final class SubtreeUpdate {
                             + " named above");
         }
         return !changes.isEmpty() || !plan.kept().isEmpty() || unrestored > 0;
+    }
+
+    private static boolean isOpen(@Nullable SavedZnode znode) {
+        return znode != null && znode.acl().equals(Acl.OPEN);
     }
 
     private void checkDeletes(List<RestoreStep> changes, boolean isApplied) {
@@ -339,7 +349,11 @@ final class SubtreeUpdate {
         SavedZnode znode = step.znode();
         Bytes content = znode.data();
         byte[] data = content == null ? null : content.toArray();
-        List<AccessRule> acl = znode.acl().stream().map(SubtreeText::rule).toList();
+        boolean couldInherit = step.action() == RestoreStep.Action.CREATE
+                && znode.acl().equals(Acl.OPEN)
+                && !staysOpen.test(RestorePlan.parentOf(step.path()));
+        List<AccessRule> acl = (couldInherit ? InheritedAcls.EXACTLY_OPEN : znode.acl())
+                .stream().map(SubtreeText::rule).toList();
         long ttl = Lifetime.hasTtl(znode.lifetime()) ? Lifetime.ttlMillis(znode.lifetime()) : 0;
         return switch (step.action()) {
             case DELETE -> Call.delete(step.path(), version);

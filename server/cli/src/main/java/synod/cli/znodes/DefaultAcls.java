@@ -62,10 +62,18 @@ final class DefaultAcls {
         }
         if (acl.stream()
                 .anyMatch(rule -> rule.scheme().equals("digest") && rule.id().endsWith(":x"))) {
+            if (isBelowMark(parent)) {
+                // The server knows the hashes.
+                return AccessRule.OPEN;
+            }
             throw new UsageException("the new znode cannot inherit the ACL of the protected " + HumanText.inline(parent)
                     + ", because only the permission admin shows its password hashes. " + ADVICE);
         }
-        return acl;
+        return AclMarks.with(acl, false);
+    }
+
+    private boolean isBelowMark(String path) throws InterruptedException {
+        return AclMarks.isOn(context.client(), path) || (!path.equals("/") && isBelowMark(ShellPaths.parent(path)));
     }
 
     private static boolean letsEveryoneRead(AccessRule rule) {

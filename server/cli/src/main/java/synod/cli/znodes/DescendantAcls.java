@@ -1,5 +1,7 @@
 package synod.cli.znodes;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +16,14 @@ import synod.tree.Stat;
 
 /**
  * Replaces the ACLs below a znode. Children come before their parent, because the new ACL may forbid listing it. The root stays as it is
- * after a failure, so that the user can still repeat the command.
+ * after a failure, so that the user can still repeat the command. A descendant neither gains nor loses the mark of inherited ACLs.
  */
 final class DescendantAcls {
+    private record Write(TreeWalk.Znode znode, boolean isMarked) {}
+
+    /** The znodes whose present ACL was read, in the order of the walk. */
+    private final Deque<Write> due = new ArrayDeque<>();
+
     private final VerbContext context;
     private final String root;
     private final List<AccessRule> acl;
@@ -39,6 +46,13 @@ final class DescendantAcls {
         Pipeline<TreeWalk.Znode, Object> pipeline =
                 new Pipeline<>(context.client(), (znode, stat, error) -> onReply(error));
         pipeline.confirming(this::outcome);
+        Pipeline<TreeWalk.Znode, Call.AccessList> reads = new Pipeline<>(context.client(), (znode, old, error) -> {
+            if (old == null) {
+                onReply(error);
+            } else {
+                due.add(new Write(znode, old.acl().contains(AclMarks.MARK)));
+            }
+        });
         TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);
         try (EarlyEnd end = new EarlyEnd(context, () -> walk.visited() == 0 ? null : incomplete())) {
             BottomUp.run(walk, root, znode -> {
@@ -46,15 +60,15 @@ final class DescendantAcls {
                     return;
                 }
                 if (znode.refusal() == null) {
-                    pipeline.send(
-                            znode,
-                            Call.setAcl(znode.path(), acl, -1),
-                            znode.path().length());
+                    reads.send(znode, Call.acl(znode.path()), znode.path().length());
+                    sendDue(pipeline);
                 } else {
                     // The walk skips only znodes that the session may not list. Their children keep their ACLs.
                     onReply(new ServerErrorException(ErrorCode.NO_AUTH.code(), znode.path()));
                 }
             });
+            reads.finish();
+            sendDue(pipeline);
             pipeline.finish();
             end.cancel();
         }
@@ -66,6 +80,13 @@ final class DescendantAcls {
             throw refusal;
         }
         return changed;
+    }
+
+    private void sendDue(Pipeline<TreeWalk.Znode, Object> pipeline) throws InterruptedException {
+        for (Write write = due.poll(); write != null; write = due.poll()) {
+            String path = write.znode.path();
+            pipeline.send(write.znode, Call.setAcl(path, AclMarks.with(acl, write.isMarked), -1), path.length());
+        }
     }
 
     /** If another client has set an ACL or recreated the znode, its change counts as the later one. */

@@ -130,7 +130,11 @@ final class RoundTripTest {
 
     private static void fillServices(PageServer source, SplittableRandom random) {
         ok(source.run("quota set /app --hard-count " + random.nextInt(1_000, 9_000)));
-        ok(source.run("create --parents /synod/limits/default sessions=" + random.nextInt(1_000, 9_000)));
+        // The open znodes below the marks must stay open.
+        ok(source.run("create --parents /app/team/open/deeper"));
+        ok(source.run("acl --inherit /app/team sasl:team:all"));
+        ok(source.run("acl --inherit /app sasl:app:all"));
+        ok(source.run("rate-limit set default --sessions " + random.nextInt(1_000, 9_000)));
         ok(source.run("create /app/guarded"));
         ok(source.run("guard add /app/guarded --lock jobs/report"));
         ok(source.run("locks set /config value-" + random.nextInt(1_000)));
@@ -154,6 +158,18 @@ final class RoundTripTest {
                 assertThat(parts.get(part)).as("%s in column %d", part, way).isNotEqualTo(original);
             }
         });
+        assertInherits(copy);
+    }
+
+    private void assertInherits(PageServer copy) {
+        try (Client client = copy.connect()) {
+            client.authenticate(Auth.parse("digest:super:test"));
+            client.call(Call.createWithoutStat("/app/team/probe", null, AccessRule.OPEN));
+            assertThat(client.call(Call.acl("/app/team/probe")).acl()).containsExactly(AccessRule.parse("sasl:team:all"));
+            client.call(Call.delete("/app/team/probe"));
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     @ParameterizedTest

@@ -19,6 +19,7 @@ import synod.cli.CommandRun;
 import synod.journal.DiskFile;
 import synod.replica.LoadedSnapshot;
 import synod.server.disk.FileDisk;
+import synod.service.zookeeper.access.InheritedAcls;
 import synod.service.zookeeper.tree.TreeRows;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Paths;
@@ -52,6 +53,9 @@ record SiteContent(SortedMap<String, ZnodeRow> znodes, List<String> lockFiles, S
         Predicate<ZnodeRow> lasting = below("/app").and(row -> !row.isEphemeral());
         Map<String, Object> parts = new LinkedHashMap<>();
         parts.put("Data and ACLs of znodes", select(lasting, row -> List.of(data(row), row.acl())));
+        parts.put(
+                "Marks of inherited ACLs",
+                select(row -> InheritedAcls.isMarked(row.acl()), ZnodeRow::acl).keySet());
         parts.put("Containers and TTLs", select(lasting, ZnodeRow::lifetime));
         parts.put("Counters for sequential names", select(lasting, ZnodeRow::creates));
         parts.put(

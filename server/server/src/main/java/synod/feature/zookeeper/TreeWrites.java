@@ -13,6 +13,7 @@ import synod.server.api.JsonObject;
 import synod.server.api.SlicedWork;
 import synod.server.api.VisibleWalk;
 import synod.service.zookeeper.access.AccessControl;
+import synod.service.zookeeper.access.InheritedAcls;
 import synod.service.zookeeper.tree.SubtreeDeletion;
 import synod.service.zookeeper.tree.Znode;
 import synod.service.zookeeper.tree.ZnodeRow;
@@ -107,8 +108,8 @@ final class TreeWrites {
         CreateMode plain = isSequential ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
         List<Acl> acl = call.arguments().has("acl")
                 ? acl(call)
-                : ZnodeFields.completeAcl(
-                        call.caller().read(work.node().tree(), Paths.parent(call.path())), call.caller());
+                : InheritedAcls.unmarked(ZnodeFields.completeAcl(
+                        call.caller().read(work.node().tree(), Paths.parent(call.path())), call.caller()));
         Request create =
                 new Request.Create(call.path(), data(call), acl, isContainer ? CreateMode.CONTAINER : plain, true);
         sender.send(call, List.of(create), reply -> JsonObject.of("path", reply.readString()));
@@ -136,13 +137,19 @@ final class TreeWrites {
         VisibleWalk walk = new VisibleWalk(call).resumed();
         walk.run(
                 work,
-                row -> sets.size() < PIECE_ZNODES && sets.add(new Request.SetAcl(row.path(), acl, row.aversion())),
+                row -> sets.size() < PIECE_ZNODES && sets.add(
+                        new Request.SetAcl(row.path(), row.path().equals(call.path()) ? acl : below(row, stored), row.aversion())),
                 () -> sender.send(
                         call,
                         sets,
                         reply -> JsonObject.of("changed", sets.size())
                                 .with("hidden", walk.hidden())
                                 .with("next", walk.next())));
+    }
+
+    /** Returns the new ACL of a descendant, which neither gains nor loses the mark of inherited ACLs. */
+    private static List<Acl> below(ZnodeRow row, List<Acl> acl) {
+        return InheritedAcls.isMarked(row.acl()) ? InheritedAcls.marked(acl) : InheritedAcls.unmarked(acl);
     }
 
     /** The operations of one multi. */

@@ -99,7 +99,8 @@ public final class AccessControl {
 
     /**
      * Returns the access list to store for the list in a request. Duplicates are removed, and {@code auth} is replaced
-     * by one entry for each proved identity of the caller (digest, x509, sasl, but not ip).
+     * by one entry for each proved identity of the caller (digest, x509, sasl, but not ip). The mark of {@link InheritedAcls}
+     * moves to the end.
      *
      * @param acceptsUris true if an entry of the scheme x509 may have a {@link UriName}
      * @return null if the list is empty or has an entry that no scheme accepts
@@ -112,11 +113,16 @@ public final class AccessControl {
         // A request can have 50,000 entries, and a client can choose their hashes.
         Set<Acl> seen = new TreeSet<>(ENTRY_ORDER);
         for (Acl entry : requested) {
-            if (seen.add(entry) && !fixEntry(entry, identities, acceptsUris, fixed)) {
+            if (seen.add(entry)
+                    && !entry.equals(InheritedAcls.MARK)
+                    && !fixEntry(entry, identities, acceptsUris, fixed)) {
                 return null;
             }
         }
-        return fixed.isEmpty() ? null : List.copyOf(fixed);
+        if (fixed.isEmpty()) {
+            return null;
+        }
+        return seen.contains(InheritedAcls.MARK) ? InheritedAcls.marked(fixed) : List.copyOf(fixed);
     }
 
     private static int compare(@Nullable Bytes one, @Nullable Bytes other) {

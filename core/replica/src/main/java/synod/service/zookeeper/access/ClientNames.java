@@ -1,6 +1,7 @@
 package synod.service.zookeeper.access;
 
 import java.util.regex.Pattern;
+import synod.tree.Paths;
 
 /**
  * The names of clients in limits: {@code scheme:id}. The answer of {@link #canMatch} is a result of the log, so a change needs a new
@@ -25,6 +26,11 @@ public final class ClientNames {
     /** Returns false if no client can have this name, such as a host name, a network, or a user with its password. */
     public static boolean canMatch(String name) {
         return POSSIBLE.matcher(name).matches();
+    }
+
+    /** Returns true for the name of a client whose certificate has a {@link UriName}. */
+    public static boolean isUri(String name) {
+        return name.startsWith("x509:") && UriName.isValid(Paths.of(name.substring("x509:".length())));
     }
 
     /** Returns true for the name of a client that has logged in. */

@@ -12,6 +12,9 @@ public final class Schemes {
     public static final Bytes ENSEMBLE = text("ensemble");
     public static final Bytes SUPER = text("super");
 
+    /** Marks the writes of a restore or an undo. No client can prove it. */
+    public static final Bytes RESTORE = text("restore");
+
     private Schemes() {}
 
     private static Bytes text(String text) {

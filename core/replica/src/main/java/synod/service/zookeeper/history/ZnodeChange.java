@@ -3,6 +3,7 @@ package synod.service.zookeeper.history;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.Schemes;
 import synod.service.zookeeper.tree.TreeRows;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
@@ -29,7 +30,7 @@ public record ZnodeChange(
         int newLength,
         boolean isOfRecursiveDelete) {
     /** The scheme of the identity that marks the writes of a restore. Its id is the zxid that the restore brings back. */
-    public static final Bytes RESTORE = Paths.of("restore");
+    public static final Bytes RESTORE = Schemes.RESTORE;
 
     /** The id of that identity begins with this text if the writes are those of an undo. */
     public static final String UNDO = "undo-";

@@ -73,9 +73,10 @@ public final class LimitPaths {
     private static boolean fits(Bytes path, RateLimit limit, int featureLevel) {
         Bytes name = nameBelow(PRINCIPALS, path);
         if (name != null) {
+            String client = new String(name.array(), name.offset(), name.length(), StandardCharsets.UTF_8);
             return featureLevel < FeatureLevel.SECOND
-                    || ClientNames.canMatch(
-                            new String(name.array(), name.offset(), name.length(), StandardCharsets.UTF_8));
+                    || ClientNames.canMatch(client)
+                    || (featureLevel >= FeatureLevel.SEVENTH && ClientNames.isUri(client));
         }
         return path.equals(DEFAULT) || (subtree(path) != null && limit.sessions() == 0 && limit.watches() == 0);
     }

@@ -9,6 +9,7 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
 import synod.service.zookeeper.access.BytesComparator;
+import synod.service.zookeeper.access.InheritedAcls;
 import synod.tree.Acl;
 import synod.tree.Lifetime;
 import synod.tree.Paths;
@@ -30,6 +31,9 @@ public final class OutstandingChanges {
     private final TreeMap<Bytes, Node> nodes = new TreeMap<>(BytesComparator.BY_BYTES);
     /** The changes in order, so that confirming one costs no more than adding it. */
     private final ArrayDeque<Put> puts = new ArrayDeque<>();
+
+    /** True once a change has created a znode with the mark of {@link InheritedAcls}. */
+    private boolean hasCreatedMark;
 
     /** Creates an empty list of changes for {@code tree}. */
     public OutstandingChanges(Tree tree) {
@@ -79,6 +83,7 @@ public final class OutstandingChanges {
     }
 
     private void pushCreate(Txn.Create create) {
+        hasCreatedMark |= InheritedAcls.isMarked(create.acl());
         Bytes parent = Paths.parent(create.path());
         Node before = required(parent);
         put(create.zxid(), parent, before.withChildren(before.children + 1, create.parentCreates()));
@@ -117,6 +122,26 @@ public final class OutstandingChanges {
     Node node(Bytes path) {
         Node node = nodes.get(path);
         return node != null || base == null ? node : base.node(path);
+    }
+
+    /** Returns false if no znode has the mark of {@link InheritedAcls}. */
+    boolean hasMarks() {
+        return hasCreatedMark || tree.hasInheritedAcls();
+    }
+
+    /**
+     * Returns true if a znode or an ancestor has the mark of {@link InheritedAcls}. All outstanding changes must be parts of one multi,
+     * which cannot change the ACL of an existing znode.
+     */
+    boolean isBelowMark(Bytes path) {
+        Bytes above = path;
+        for (Node node = node(above); node != null && node.isNew; node = node(above)) {
+            if (InheritedAcls.isMarked(node.acl)) {
+                return true;
+            }
+            above = Paths.parent(above);
+        }
+        return tree.rows().firstMatch(Paths.ROOT, above, InheritedAcls::isMarked) != null;
     }
 
     /** Returns the changes of a fork below a path that is not the root. Only ZAB has other outstanding changes. */

@@ -6,6 +6,9 @@ import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.access.InheritedAcls;
+import synod.service.zookeeper.access.Schemes;
+import synod.service.zookeeper.tree.storage.AclTable;
 import synod.service.zookeeper.tree.storage.Directory;
 import synod.service.zookeeper.tree.storage.Page;
 import synod.service.zookeeper.tree.storage.PathCursor;
@@ -66,7 +69,7 @@ final class RequestValidator {
         if (!Paths.hasSlashAndNoNul(wanted)) {
             return ErrorCode.BAD_ARGUMENTS;
         }
-        List<Acl> fixed = AccessControl.fix(request.acl(), caller.identities(), caller.acceptsUris());
+        List<Acl> fixed = fixed(request.acl(), caller);
         if (fixed == null) {
             return ErrorCode.INVALID_ACL;
         }
@@ -94,9 +97,28 @@ final class RequestValidator {
             return ErrorCode.QUOTA_EXCEEDED;
         }
         path = full;
-        fixedAcl = LimitSecrets.storedAcl(tree, full, fixed, caller);
+        boolean inherits = inherits(full, request, caller, pending);
+        fixedAcl = LimitSecrets.storedAcl(tree, full, inherits ? InheritedAcls.unmarked(acl) : fixed, caller);
         newCreates = createsAfter(full, caller);
         return ErrorCode.OK;
+    }
+
+    /** Returns the ACL to store for that of a request; null if it is invalid. */
+    private static @Nullable List<Acl> fixed(List<Acl> requested, Caller caller) {
+        List<Acl> fixed = AccessControl.fix(requested, caller.identities(), caller.acceptsUris());
+        return fixed != null && InheritedAcls.isMarked(fixed) && caller.featureLevel() < FeatureLevel.SEVENTH
+                ? null
+                : fixed;
+    }
+
+    /** Returns true if a new znode gets the ACL of its parent, which was checked last. A restore brings back the exact ACLs. */
+    private boolean inherits(Bytes child, Request.Create request, Caller caller, OutstandingChanges pending) {
+        return pending.hasMarks()
+                && caller.featureLevel() >= FeatureLevel.SEVENTH
+                && AclTable.isOpen(request.acl())
+                && pending.isBelowMark(Paths.parent(child))
+                && caller.identities().stream()
+                        .noneMatch(identity -> identity.scheme().equals(Schemes.RESTORE));
     }
 
     /** Returns the lifetime of a new znode. */
@@ -227,7 +249,7 @@ final class RequestValidator {
         if (!Paths.isValid(request.path())) {
             return ErrorCode.BAD_ARGUMENTS;
         }
-        List<Acl> fixed = AccessControl.fix(request.acl(), caller.identities(), caller.acceptsUris());
+        List<Acl> fixed = fixed(request.acl(), caller);
         if (fixed == null) {
             return ErrorCode.INVALID_ACL;
         }

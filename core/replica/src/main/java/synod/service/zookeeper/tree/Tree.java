@@ -605,6 +605,11 @@ public final class Tree {
         return ephemerals.countOf(session);
     }
 
+    /** Returns true if a subtree has the mark for inherited ACLs. */
+    public boolean hasInheritedAcls() {
+        return acls.hasMarks();
+    }
+
     /** Returns the paths that have a guard, ascending. */
     public List<Bytes> guardedPaths() {
         return guards.subjects();

@@ -70,6 +70,11 @@ public final class LockCell implements Turn, LockObserver {
         return value;
     }
 
+    /** Returns the files, as a switchover carries them to another ensemble. */
+    public Bytes handedOverFiles(long ensemble) {
+        return table.handover().files().copy(ensemble);
+    }
+
     /** Creates a permanent file. */
     public long create(long session, String path, String content) {
         apply(new LockCommand.Create(session, Paths.of(path), false, false, Paths.of(content), null));

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
 import synod.service.zookeeper.access.BytesComparator;
+import synod.service.zookeeper.access.InheritedAcls;
 import synod.tree.Acl;
 import synod.tree.Hash64;
 
@@ -39,6 +40,12 @@ public final class AclTable {
 
     private long bytes;
     private long droppedBytes;
+    private int markedLists;
+
+    /** Returns true if a list has the mark of {@link InheritedAcls}. */
+    public boolean hasMarks() {
+        return markedLists > 0;
+    }
 
     /** Returns the memory of all lists. */
     public long bytes() {
@@ -115,6 +122,7 @@ public final class AclTable {
         if (entry.count == 0) {
             byList.remove(entry.list);
             byId.remove(id);
+            markedLists -= InheritedAcls.isMarked(entry.list) ? 1 : 0;
             long freed = TreeMemory.of(entry.list);
             bytes -= freed;
             droppedBytes += freed;
@@ -159,6 +167,7 @@ public final class AclTable {
     private void put(Entry entry) {
         byList.put(entry.list, entry);
         byId.put(entry.id, entry);
+        markedLists += InheritedAcls.isMarked(entry.list) ? 1 : 0;
         gapStarts.remove(entry.id);
         if (entry.id < Integer.MAX_VALUE && !contains(entry.id + 1)) {
             gapStarts.add(entry.id + 1);
