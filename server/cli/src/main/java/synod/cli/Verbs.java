@@ -22,6 +22,7 @@ import synod.cli.members.MemberVerb;
 import synod.cli.members.UpgradeVerb;
 import synod.cli.migration.MigrateVerb;
 import synod.cli.mirror.MirrorVerb;
+import synod.cli.restore.CopyVerb;
 import synod.cli.restore.ExportVerb;
 import synod.cli.restore.HistoryVerb;
 import synod.cli.restore.ImportVerb;
@@ -50,6 +51,7 @@ import synod.cli.znodes.GuardVerb;
 import synod.cli.znodes.LsVerb;
 import synod.cli.znodes.MultiVerb;
 import synod.cli.znodes.QuotaVerb;
+import synod.cli.znodes.RateLimitVerb;
 import synod.cli.znodes.SetVerb;
 import synod.cli.znodes.StatVerb;
 import synod.cli.znodes.SyncVerb;
@@ -67,6 +69,8 @@ public final class Verbs {
             Verb.inSession("set", Group.ZNODES, SetVerb::new),
             Verb.inSession("create", Group.ZNODES, CreateVerb::new),
             Verb.inSession("delete", Group.ZNODES, DeleteVerb::new),
+            Verb.inSession("cp", Group.ZNODES, CopyVerb.Copy::new),
+            Verb.inSession("mv", Group.ZNODES, CopyVerb.Move::new),
             Verb.inSession("ls", Group.ZNODES, LsVerb::new),
             Verb.inSession("tree", Group.ZNODES, TreeVerb::new),
             Verb.inSession("find", Group.ZNODES, FindVerb::new),
@@ -76,6 +80,7 @@ public final class Verbs {
             Verb.inSession("du", Group.ZNODES, DuVerb::new),
             Verb.inSession("acl", Group.ZNODES, AclVerb::new),
             Verb.inSession("quota", Group.ZNODES, QuotaVerb::new),
+            Verb.inSession("rate-limit", Group.ZNODES, RateLimitVerb::new),
             Verb.inSession("guard", Group.LOCKS, GuardVerb::new),
             Verb.inSession("watch", Group.ZNODES, WatchVerb::new),
             Verb.inSession("multi", Group.ZNODES, MultiVerb::new),

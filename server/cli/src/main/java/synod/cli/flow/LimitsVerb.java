@@ -20,14 +20,14 @@ import synod.cli.admin.AdminOptions;
             "",
             "RATE is the ensemble-wide limit, SHARE is this server's part, and WAITING",
             "counts throttled connections. A per-client limit is listed while in use;",
-            "afterwards its requests count under (earlier clients). The super user",
-            "configures limits as znodes below /synod/limits.",
+            "afterwards its requests count under (earlier clients). synod rate-limit sets",
+            "the limits.",
             "",
             "Exit codes: 0 success, 1 the server refused, 2 invalid command line,",
             "3 no answer from the server.",
             "",
             "Examples:",
-            "  synod create --parents /synod/limits/default rate=500 --auth-file super.auth",
+            "  synod rate-limit set default --rate 500 --auth-file super.auth",
             "  synod limits",
             "  synod limits --server db1 --json"
         })

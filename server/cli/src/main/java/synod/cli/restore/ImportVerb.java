@@ -33,11 +33,18 @@ import synod.service.zookeeper.restore.SavedZnode;
             "A file that has lost its end is refused. A handwritten or edited file, or one",
             "from Synod 0.4, deletes znodes only with --assume-complete.",
             "",
+            "--check exits with 4 if the ensemble differs from the file, and with 0 if not.",
+            "Add --delete if further znodes count as a difference.",
+            "",
             "Examples:",
-            "  import app.json",
+            "  import app.json --diff",
+            "  import app.json --delete --check",
             "  import app.json --delete --apply"
         })
 public final class ImportVerb implements Callable<Integer> {
+    /** The exit code of a check that finds a difference. The lower ones mean that the check itself has failed. */
+    private static final int DRIFT = 4;
+
     private final VerbContext context;
 
     @Parameters(paramLabel = "FILE", description = "Output of export.")
@@ -53,6 +60,15 @@ public final class ImportVerb implements Callable<Integer> {
 
     @Option(names = "--seen", paramLabel = "CODE", description = SubtreeUpdate.SEEN)
     private @Nullable String seen;
+
+    @Option(names = "--diff", description = "Also prints the old and new values and ACLs, line by line.")
+    private boolean showsValues;
+
+    @Option(names = "--check", description = "Changes nothing, and exits with 4 if there is a difference.")
+    private boolean isCheck;
+
+    @Option(names = "--json", description = "Prints one JSON object.")
+    private boolean isJson;
 
     @Mixin
     private Consent consent = new Consent();
@@ -100,7 +116,13 @@ public final class ImportVerb implements Callable<Integer> {
     }
 
     private int run() throws InterruptedException {
-        SubtreeUpdate update = new SubtreeUpdate(context, seen, false);
+        if (isCheck && consent.isGiven()) {
+            throw new UsageException("--check cannot be combined with --apply");
+        }
+        SubtreeUpdate update = new SubtreeUpdate(context, seen, isJson);
+        if (showsValues) {
+            update.showValues();
+        }
         SubtreeText.Content content = read(file);
         checkExtent(content.extent(), update);
         if (content.missing() > 0 && !isAssumedComplete) {
@@ -121,9 +143,9 @@ public final class ImportVerb implements Callable<Integer> {
                     "the import leaves out the znodes of the servers, in /zookeeper and /synod. Set quotas and guards"
                             + " again with their commands");
         }
-        if (!update.run(root, saved, deletes, consent.isGiven())) {
+        if (!update.run(root, saved, deletes, consent.isGiven()) && !isJson) {
             context.out().line("nothing to change in " + HumanText.inline(root));
         }
-        return 0;
+        return isCheck && update.hasDrift() ? DRIFT : 0;
     }
 }

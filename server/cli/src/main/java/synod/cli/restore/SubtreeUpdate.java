@@ -62,6 +62,8 @@ final class SubtreeUpdate {
     private @Nullable ServerErrorException firstRefusal;
     private @Nullable String doubt;
     private boolean hasKinds = true;
+    private boolean showsValues;
+    private boolean hasDrift;
     private int done;
     private int total;
 
@@ -81,6 +83,16 @@ final class SubtreeUpdate {
     /** Notes that a saved znode that looks persistent may have been a container, or have had a TTL. */
     void distrustKinds() {
         hasKinds = false;
+    }
+
+    /** Adds the {@link ValueDiff} of each change to the output. */
+    void showValues() {
+        showsValues = true;
+    }
+
+    /** Returns true if {@link #run} has found a change to make, or a saved znode that it cannot compare or restore. */
+    boolean hasDrift() {
+        return hasDrift;
     }
 
     /** Returns the path if clients can replace its subtree. */
@@ -133,10 +145,7 @@ final class SubtreeUpdate {
         requireSeen(changes, code);
         checkDeletes(changes, isApplied);
         MemoryCheck.run(context, plan.addedBytes(), isApplied);
-        if (!isJson) {
-            changes.forEach(step -> context.out().line(word(step) + " " + HumanText.inline(step.path())));
-            context.out().flush();
-        }
+        List<Map<String, @Nullable Object>> listed = list(client, changes);
         plan.kept().forEach(kept -> warn(context, kept.path(), kept.reason()));
         KindCheck kinds = new KindCheck(context, saved, hasKinds, tree);
         long unrestored = kinds.warnOfDifferences()
@@ -144,6 +153,7 @@ final class SubtreeUpdate {
                 + plan.kept().stream()
                         .filter(kept -> saved.containsKey(kept.path()))
                         .count();
+        hasDrift = !changes.isEmpty() || unrestored > 0;
         kinds.warnOfContainers(changes);
         if (!changes.isEmpty() && isApplied) {
             kinds.requireTtlSupport(changes);
@@ -152,7 +162,7 @@ final class SubtreeUpdate {
             context.err().line("synod: nothing was changed; add --seen " + JsonText.hex(code) + " --apply to do this");
         }
         if (isJson) {
-            context.out().line(Json.compact(json(root, plan, JsonText.hex(code), isApplied)));
+            context.out().line(Json.compact(json(root, plan, listed, JsonText.hex(code), isApplied)));
         }
         if (isApplied && unrestored > 0) {
             throw new AdminException(
@@ -160,7 +170,25 @@ final class SubtreeUpdate {
                     "the result is incomplete, because of " + HumanText.count(unrestored, "znode", "znodes")
                             + " named above");
         }
-        return !changes.isEmpty() || !plan.kept().isEmpty() || unrestored > 0;
+        return hasDrift || !plan.kept().isEmpty();
+    }
+
+    /** Prints the changes as text, or returns them for the JSON object. */
+    private List<Map<String, @Nullable Object>> list(Client client, List<RestoreStep> changes)
+            throws InterruptedException {
+        List<Map<String, @Nullable Object>> objects = new ArrayList<>();
+        for (RestoreStep step : changes) {
+            List<String> diff = showsValues ? ValueDiff.of(client, step) : List.of();
+            if (isJson) {
+                JsonObject object = JsonObject.of("op", word(step)).with("path", step.path());
+                objects.add((showsValues ? object.with("diff", diff) : object).get());
+            } else {
+                context.out().line(word(step) + " " + HumanText.inline(step.path()));
+                diff.forEach(line -> context.out().line("    " + HumanText.inline(line)));
+            }
+        }
+        context.out().flush();
+        return objects;
     }
 
     private static boolean isOpen(@Nullable SavedZnode znode) {
@@ -180,7 +208,7 @@ final class SubtreeUpdate {
         return step.action().name().toLowerCase(Locale.ROOT);
     }
 
-    private static Map<String, @Nullable Object> json(String root, RestorePlan plan, String seen, boolean isApplied) {
+    private static Map<String, @Nullable Object> json(String root, RestorePlan plan, List<Map<String, @Nullable Object>> listed, String seen, boolean isApplied) {
         List<RestoreStep> changes = plan.changes();
         Map<String, Integer> counts = new LinkedHashMap<>();
         changes.forEach(step -> counts.merge(word(step), 1, Integer::sum));
@@ -189,13 +217,7 @@ final class SubtreeUpdate {
                 .with("seen", seen)
                 .with("total", changes.size())
                 .with("counts", counts)
-                .with(
-                        "changes",
-                        changes.stream()
-                                .map(step -> JsonObject.of("op", word(step))
-                                        .with("path", step.path())
-                                        .get())
-                                .toList())
+                .with("changes", listed)
                 .with("totalKept", plan.kept().size())
                 .with(
                         "kept",

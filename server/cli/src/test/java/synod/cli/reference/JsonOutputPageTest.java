@@ -54,6 +54,8 @@ final class JsonOutputPageTest {
         addHistory();
         addBackups(folder);
         addSnapshots(folder);
+        Path export = Files.writeString(folder.resolve("export"), "{\"path\":\"/imported\",\"data\":\"on\"}\n");
+        fields.add("`import`", server.json("import --diff " + export));
         addOperations(folder);
         fields.add("an error", PageServer.json(1, "get /missing --server " + server.address()));
         fields.check(FILE, "json");
@@ -88,6 +90,10 @@ final class JsonOutputPageTest {
         fields.add("`guard`", server.json("guard"));
         server.json("quota set /app --count 10");
         fields.add("`quota`", server.json("quota"));
+        fields.add("`rate-limit`", server.json("rate-limit set /limited --rate 10"));
+        server.json("create /copied");
+        fields.add("`cp`, `mv`", server.json("cp /copied /copy"), server.json("mv /copy /moved"));
+        fields.add("`acl --inherit`", server.json("acl --inherit /moved auth::all"));
     }
 
     private void addBackups(Path folder) throws IOException {

@@ -33,6 +33,7 @@ final class CommandCalls {
             du / --depth 5
             acl /vault/value
             quota
+            rate-limit
             guard
             history / --each
             history / --json
@@ -79,7 +80,7 @@ final class CommandCalls {
 
     /** The commands that only write, or that talk to no server. A group stands for all of its commands. */
     private static final List<String> OTHERS = List.of("""
-            lock, watch, set, create, delete, multi, import, shell, server, ensemble, login, seed, snapshot, detach, journal, sim, lab, bench,
+            lock, watch, set, create, delete, cp, mv, multi, import, shell, server, ensemble, login, seed, snapshot, detach, journal, sim, lab, bench,
             completion, help, token create, token delete, token forget, token issue, token list, token revoke, backup list, backup verify,
             recover apply, recover diff, recover inspect, recover plan, member add, member demote, member promote, member remove,
             member replace, member transfer, member wait, upgrade finish, migrate adopt, migrate check, migrate export, migrate finish,
