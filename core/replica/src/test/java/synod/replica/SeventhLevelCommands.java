@@ -37,6 +37,7 @@ import synod.service.mirror.tasks.MirrorPort;
 import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.zookeeper.access.InheritedAcls;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.session.SessionRows;
 import synod.service.zookeeper.tree.TreeRows;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
@@ -184,7 +185,7 @@ final class SeventhLevelCommands {
         ship(new ShippingCommand.Jump(mirror().generation(), end));
         ship(new ShippingCommand.Chunk(
                 mirror().generation(),
-                new TreeChunk(end, Lineage.EMPTY, PathRange.of(Paths.ROOT), 0, true, rows, List.of())));
+                new TreeChunk(end, Lineage.EMPTY, PathRange.of(Paths.ROOT), 0, true, rows, SessionRows.NONE)));
 
         LockCell source = new LockCell();
         source.create(source.open(), "/config", "handed over");

@@ -110,6 +110,12 @@ class OperationPagesIT {
     }
 
     @Test
+    void aTeamGetsItsSubtree() throws Exception {
+        writeSteps("install/secure-ensemble.md");
+        run("team.sh", writeSteps("operate/teams.md"));
+    }
+
+    @Test
     void commandsForMirrorsWork() throws Exception {
         writeSteps("operate/security.md", "operate/backup.md");
         run("mirror.sh", writeSteps("operate/mirrors.md"));

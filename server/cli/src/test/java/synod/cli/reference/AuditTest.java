@@ -173,7 +173,8 @@ final class AuditTest {
                     }
                 }
             }
-            assertThat(unaudited).containsExactlyInAnyOrder("/api/v1/login", "/api/v1/logout");
+            assertThat(paths.names()).contains("/api/v1/tree/");
+            assertThat(unaudited).isEmpty();
 
             server.admin().get("/commands/mirror_add?name=west&credentials=ann:secret-1&unknown=secret-2");
             awaitLine("audit", "user=super\t.*operation=admin.mirror_add\targuments=name=west\tresult=success");

@@ -54,7 +54,10 @@ final class JsonOutputPageTest {
         addHistory();
         addBackups(folder);
         addSnapshots(folder);
-        Path export = Files.writeString(folder.resolve("export"), "{\"path\":\"/imported\",\"data\":\"on\"}\n");
+        Path export = Files.write(
+                folder.resolve("export"),
+                server.run("export /moved").text().lines().filter(line -> line.startsWith("{")).toList());
+        server.json("set /moved changed");
         fields.add("`import`", server.json("import --diff " + export));
         addOperations(folder);
         fields.add("an error", PageServer.json(1, "get /missing --server " + server.address()));
