@@ -26,8 +26,8 @@ for name in identity subtree check enforce quota rate load; do
     step 1 team-$name
 done
 
-refused NoAuth synod get /teams/search/config --tls-key shop.pem
-refused NoAuth synod acl --no-inherit /teams/search --tls-key search.pem
-refused NoAuth synod quota remove /teams/search --tls-key search.pem
+refused 'permission denied' synod get /teams/search/config --tls-key shop.pem
+refused 'permission denied' synod acl --no-inherit /teams/search --tls-key search.pem
+refused 'permission denied' synod quota remove /teams/search --tls-key search.pem
 synod quota set /teams/search --hard-count 2
 refused quota synod create /teams/search/third --tls-key search.pem

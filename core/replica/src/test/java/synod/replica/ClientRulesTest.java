@@ -39,7 +39,9 @@ final class ClientRulesTest {
         client.disconnect();
         ensemble.run(100);
         assertThat(another().get("/a", false).error()).isZero();
-        assertThat(node().notes).filteredOn(ClientNote.Audited.class::isInstance).hasSize(1);
+        assertThat(node().notes)
+                .filteredOn(ClientNote.Audited.class::isInstance)
+                .hasSize(1);
     }
 
     @Test

@@ -243,7 +243,10 @@ class ServicesTest {
                         1L << 40,
                         0,
                         new Changes());
-        assertThat(services.obstaclesToZab(Set.of("locks"))).singleElement().asString().contains("--drop inheritance");
+        assertThat(services.obstaclesToZab(Set.of("locks")))
+                .singleElement()
+                .asString()
+                .contains("--drop inheritance");
         assertThat(services.obstaclesToZab(Set.of("inheritance"))).isEmpty();
     }
 

@@ -108,7 +108,8 @@ final class SeventhLevelCommands {
     }
 
     private List<Acl> acl(String path) {
-        return Objects.requireNonNull(state().tree().rows().find(Paths.of(path))).acl();
+        return Objects.requireNonNull(state().tree().rows().find(Paths.of(path)))
+                .acl();
     }
 
     private void inheritAcls() {

@@ -2,7 +2,6 @@ package synod.feature;
 
 import java.io.IOException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import synod.server.http.AdminCallers;
 import synod.server.http.Route;
 import synod.server.metrics.MetricsSink;

@@ -40,7 +40,12 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
      * @param audited the write of a client, if this server audits it. The leader's transaction lacks its identities
      */
     private record Pending(
-            long session, int cxid, long waiter, long bytes, WantedStats stats, @Nullable ForwardedRequest audited) {}
+            long session,
+            int cxid,
+            long waiter,
+            long bytes,
+            WantedStats stats,
+            @Nullable ForwardedRequest audited) {}
 
     /** @param bytes the memory that counts against the window; 0 for a packet that has no transaction as its result */
     private record Unsent(QuorumPacket packet, long bytes) {}

@@ -60,7 +60,12 @@ final class ZabService {
         this.ports = ports;
         this.start = start;
         this.ids = new SessionIds(settings.self().value(), start.wallMillis());
-        this.writes = new ForwardedWrites(ids, first.state().sessions(), leader, windowBytes(settings.membership()), settings.zookeeper().rules().isAudited());
+        this.writes = new ForwardedWrites(
+                ids,
+                first.state().sessions(),
+                leader,
+                windowBytes(settings.membership()),
+                settings.zookeeper().rules().isAudited());
         this.commands = first;
         this.transactions = prepare(first);
         this.front = new ZooKeeperFront(first.state(), newClients(start.now(), start.wallMillis()), null);

@@ -103,7 +103,8 @@ public abstract sealed class CopyVerb implements Callable<Integer> {
         } finally {
             progress.end();
             if (!isComplete && done > 0) {
-                context.warn(HumanText.inline(to) + " has only a part of the subtree: delete it before you repeat the command");
+                context.warn(HumanText.inline(to)
+                        + " has only a part of the subtree: delete it before you repeat the command");
             }
         }
         if (isJson) {

@@ -208,7 +208,8 @@ final class SubtreeUpdate {
         return step.action().name().toLowerCase(Locale.ROOT);
     }
 
-    private static Map<String, @Nullable Object> json(String root, RestorePlan plan, List<Map<String, @Nullable Object>> listed, String seen, boolean isApplied) {
+    private static Map<String, @Nullable Object> json(
+            String root, RestorePlan plan, List<Map<String, @Nullable Object>> listed, String seen, boolean isApplied) {
         List<RestoreStep> changes = plan.changes();
         Map<String, Integer> counts = new LinkedHashMap<>();
         changes.forEach(step -> counts.merge(word(step), 1, Integer::sum));

@@ -34,7 +34,8 @@ final class ValueDiff {
             case SET -> between(presentLines(client, step), lines(step.znode().data()));
             case ACL ->
                 between(
-                        lines(SubtreeText.entries(client.call(Call.acl(step.path())).acl())),
+                        lines(SubtreeText.entries(
+                                client.call(Call.acl(step.path())).acl())),
                         lines(step.znode().acl()));
             case SEQUENCE, OPEN, CLOSE -> List.of();
         };
@@ -81,8 +82,7 @@ final class ValueDiff {
         while (start < shorter && before.get(start).equals(after.get(start))) {
             start++;
         }
-        while (start + end < shorter
-                && before.get(before.size() - 1 - end).equals(after.get(after.size() - 1 - end))) {
+        while (start + end < shorter && before.get(before.size() - 1 - end).equals(after.get(after.size() - 1 - end))) {
             end++;
         }
         List<String> old = before.subList(start, before.size() - end);

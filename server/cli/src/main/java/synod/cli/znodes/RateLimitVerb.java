@@ -146,8 +146,9 @@ public final class RateLimitVerb implements Callable<Integer> {
         }
         if (!typed.startsWith("/")) {
             // The text can contain a password.
-            throw new UsageException("the target must be default, an absolute path, or one client: ip:ADDRESS (IPv6 with"
-                    + " all eight groups), sasl:USER, x509:NAME, or digest:USER:HASH as in an ACL");
+            throw new UsageException(
+                    "the target must be default, an absolute path, or one client: ip:ADDRESS (IPv6 with"
+                            + " all eight groups), sasl:USER, x509:NAME, or digest:USER:HASH as in an ACL");
         }
         String path = context.path(typed);
         if (path.equals("/")) {
@@ -191,11 +192,13 @@ public final class RateLimitVerb implements Callable<Integer> {
         } else {
             Table table = new Table("RATE", "BURST", "BYTES", "SESSIONS", "WATCHES", "WEIGHT", "REFUSAL", "TARGET");
             for (RateLimitZnodes.Entry entry : entries) {
-                String effect = isCountOnly(entry) ? "count only" : entry.fields().getOrDefault("refusal", "-");
+                String effect =
+                        isCountOnly(entry) ? "count only" : entry.fields().getOrDefault("refusal", "-");
                 Stream<String> numbers = NUMBERS.stream()
                         .map(name -> number(entry, name) instanceof Long number ? HumanText.count(number) : "-");
-                table.add(Stream.concat(numbers, Stream.of(effect, entry.target()).map(HumanText::inline))
-                        .toList());
+                table.add(
+                        Stream.concat(numbers, Stream.of(effect, entry.target()).map(HumanText::inline))
+                                .toList());
             }
             context.out().text(table.text());
         }

@@ -41,8 +41,9 @@ record RateLimitZnodes(Client client) {
     List<Entry> all() throws InterruptedException {
         List<String> targets = new ArrayList<>(List.of(DEFAULT));
         for (String parent : List.of(PRINCIPALS, SUBTREES)) {
-            List<String> names =
-                    client.call(Call.childNames(parent)).map(Call.Children::names).orElse(List.of());
+            List<String> names = client.call(Call.childNames(parent))
+                    .map(Call.Children::names)
+                    .orElse(List.of());
             for (String name : names.stream().sorted().toList()) {
                 // Imported data can contain names that no server has checked. They have no effect.
                 Bytes decoded = LimitPaths.decode(Paths.of(name));
@@ -88,8 +89,9 @@ record RateLimitZnodes(Client client) {
                 .collect(Collectors.joining(" "))
                 .getBytes(StandardCharsets.UTF_8);
         if (RateLimit.parse(Bytes.wrap(data)) == null) {
-            throw new UsageException("a value is out of range: --rate and --burst take 0 to 10,000,000, --weight 1 to 100,"
-                    + " --refusal wait, code or close, and the others 0 to 999,999,999");
+            throw new UsageException(
+                    "a value is out of range: --rate and --burst take 0 to 10,000,000, --weight 1 to 100,"
+                            + " --refusal wait, code or close, and the others 0 to 999,999,999");
         }
         if (old.isPresent()) {
             client.call(Call.set(znode, data, old.get().stat().version()));

@@ -80,11 +80,13 @@ final class AuditTest {
         writes.put(
                 Request.Multi.class,
                 new Step<>(
-                        Call.multi(List.of(Call.createWithoutStat("/c", null, AccessRule.OPEN))), "create\tznode=/c\t"));
+                        Call.multi(List.of(Call.createWithoutStat("/c", null, AccessRule.OPEN))),
+                        "create\tznode=/c\t"));
         writes.put(Request.Delete.class, new Step<>(Call.delete("/a"), "delete\tznode=/a\t"));
         writes.put(Request.TryDelete.class, new Step<>(Call.tryDelete("/b", -1), "delete\tznode=/b\t"));
         writes.put(
-                Request.DeleteRecursive.class, new Step<>(Call.deleteRecursive("/c", 9), "deleteRecursive\tznode=/c\t"));
+                Request.DeleteRecursive.class,
+                new Step<>(Call.deleteRecursive("/c", 9), "deleteRecursive\tznode=/c\t"));
         assertCovers(Request.class, writes.keySet(), "Check CheckMissing CheckStat");
 
         try (PageServer server = PageServer.serving(folder, auditTo("audit"));
@@ -103,10 +105,13 @@ final class AuditTest {
         changes.put(LockCommand.SetContent.class, new Step<>("locks set /config secret-2", "setContent\tnode=/config"));
         changes.put(
                 LockCommand.SetAcl.class,
-                new Step<>("locks acl set /config --write ops", "setAcl\tnode=/config\tacl=read=\\* write=ops change=\\*"));
+                new Step<>(
+                        "locks acl set /config --write ops",
+                        "setAcl\tnode=/config\tacl=read=\\* write=ops change=\\*"));
         changes.put(LockCommand.Delete.class, new Step<>("locks delete /config", "delete\tnode=/config"));
         changes.put(LockCommand.AddKey.class, new Step<>("locks keys rotate", "addKey"));
-        // A Fenced has the line of its change, and a Revoke that of its endpoint. The others concern sessions and holders.
+        // A Fenced has the line of its change, and a Revoke that of its endpoint. The others concern sessions and
+        // holders.
         assertCovers(
                 LockCommand.class,
                 changes.keySet(),
@@ -152,7 +157,8 @@ final class AuditTest {
             server.json("create --parents " + RegistryRequest.path("shop"));
             for (Step<RegistryCommand> step : commands.values()) {
                 client.call(Call.registry(new RegistryRequest("shop", step.action)));
-                awaitLine("audit", "operation=tx." + step.line + "\trealm=shop\ttransaction=" + id + "\tresult=invoked");
+                awaitLine(
+                        "audit", "operation=tx." + step.line + "\trealm=shop\ttransaction=" + id + "\tresult=invoked");
             }
         }
     }

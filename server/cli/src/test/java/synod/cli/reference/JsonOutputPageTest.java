@@ -56,7 +56,11 @@ final class JsonOutputPageTest {
         addSnapshots(folder);
         Path export = Files.write(
                 folder.resolve("export"),
-                server.run("export /moved").text().lines().filter(line -> line.startsWith("{")).toList());
+                server.run("export /moved")
+                        .text()
+                        .lines()
+                        .filter(line -> line.startsWith("{"))
+                        .toList());
         server.json("set /moved changed");
         fields.add("`import`", server.json("import --diff " + export));
         addOperations(folder);

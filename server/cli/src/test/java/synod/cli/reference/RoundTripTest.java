@@ -165,7 +165,8 @@ final class RoundTripTest {
         try (Client client = copy.connect()) {
             client.authenticate(Auth.parse("digest:super:test"));
             client.call(Call.createWithoutStat("/app/team/probe", null, AccessRule.OPEN));
-            assertThat(client.call(Call.acl("/app/team/probe")).acl()).containsExactly(AccessRule.parse("sasl:team:all"));
+            assertThat(client.call(Call.acl("/app/team/probe")).acl())
+                    .containsExactly(AccessRule.parse("sasl:team:all"));
             client.call(Call.delete("/app/team/probe"));
         } catch (InterruptedException e) {
             throw new AssertionError(e);

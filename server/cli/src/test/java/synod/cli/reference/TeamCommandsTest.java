@@ -67,7 +67,9 @@ final class TeamCommandsTest {
     }
 
     private List<String> acl(String path) throws InterruptedException {
-        return client.call(Call.acl(path)).acl().stream().map(AccessRule::toString).toList();
+        return client.call(Call.acl(path)).acl().stream()
+                .map(AccessRule::toString)
+                .toList();
     }
 
     @Test
@@ -105,9 +107,12 @@ final class TeamCommandsTest {
         createOpen("/w", "/w/plain", "/w/marked");
         run(0, "acl --inherit /w/marked " + TEAM);
         String acl = "&acl=" + TEAM + "%0A" + MARK;
-        assertThat(server.admin().send("POST", "/api/v1/tree/w?op=acl&recursive=true&version=-1" + acl).statusCode())
+        assertThat(server.admin()
+                        .send("POST", "/api/v1/tree/w?op=acl&recursive=true&version=-1" + acl)
+                        .statusCode())
                 .isEqualTo(200);
-        assertThat(server.admin().send("POST", "/api/v1/tree/w/new?op=create").statusCode()).isEqualTo(200);
+        assertThat(server.admin().send("POST", "/api/v1/tree/w/new?op=create").statusCode())
+                .isEqualTo(200);
         assertThat(List.of(acl("/w"), acl("/w/marked"))).containsOnly(List.of(TEAM, MARK));
         assertThat(List.of(acl("/w/plain"), acl("/w/new"))).containsOnly(List.of(TEAM));
     }
@@ -134,7 +139,8 @@ final class TeamCommandsTest {
         run(0, "rate-limit set /app/100% --rate 5000 --burst 9000");
         assertThat(run(0, "rate-limit set /app/100% --burst -1 --bytes 7 --count-only"))
                 .containsPattern("5,000 +- +7 .*count only +/app/100%");
-        assertThat(client.call(Call.data("/synod/limits/subtree/app%2F100%25", false)).data())
+        assertThat(client.call(Call.data("/synod/limits/subtree/app%2F100%25", false))
+                        .data())
                 .asString()
                 .isEqualTo("rate=5000 bytes=7 dryRun=true");
         run(0, "rate-limit set x509:spiffe://example.org/shop --sessions 3");
@@ -143,7 +149,8 @@ final class TeamCommandsTest {
 
         assertThat(runAs("eve", 1, "rate-limit set default --rate 1")).contains("super user");
         assertThat(run(2, "rate-limit set digest:ann:password --rate 1")).doesNotContain("password");
-        for (String wrong : List.of("/ --rate 1", "/a --sessions 1", "/a --weight 101", "/a --refusal no", "/a --rate -1")) {
+        for (String wrong :
+                List.of("/ --rate 1", "/a --sessions 1", "/a --weight 101", "/a --refusal no", "/a --rate -1")) {
             run(2, "rate-limit set " + wrong);
         }
         run(0, "rate-limit remove /app/100%");
@@ -197,7 +204,10 @@ final class TeamCommandsTest {
                         "set /i/config\n    - a=9\n    + a=1\n    + c=3\n    - e=5\n",
                         "acl /i\n    - digest:super:x:cdrwa\n    + world:anyone:cdrwa\n");
         run(2, "import --check --apply " + file);
-        assertThat(Fields.at(server.json("import --delete --apply " + file), "applied")).containsExactly(true);
-        assertThat(Fields.at(server.json("import --delete --check " + file), "total")).singleElement().hasToString("0");
+        assertThat(Fields.at(server.json("import --delete --apply " + file), "applied"))
+                .containsExactly(true);
+        assertThat(Fields.at(server.json("import --delete --check " + file), "total"))
+                .singleElement()
+                .hasToString("0");
     }
 }

@@ -79,7 +79,9 @@ final class AuditLine {
         return new AuditLine()
                 .with("session", "0x" + Long.toHexString(session))
                 .with("user", users(identities))
-                .with("ip", identities.isEmpty() ? null : text(identities.getFirst().id()));
+                .with(
+                        "ip",
+                        identities.isEmpty() ? null : text(identities.getFirst().id()));
     }
 
     private static void add(List<AuditLine> lines, ClientNote.Audited write, Request request, Reply reply) {

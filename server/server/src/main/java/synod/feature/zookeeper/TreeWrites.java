@@ -137,8 +137,9 @@ final class TreeWrites {
         VisibleWalk walk = new VisibleWalk(call).resumed();
         walk.run(
                 work,
-                row -> sets.size() < PIECE_ZNODES && sets.add(
-                        new Request.SetAcl(row.path(), row.path().equals(call.path()) ? acl : below(row, stored), row.aversion())),
+                row -> sets.size() < PIECE_ZNODES
+                        && sets.add(new Request.SetAcl(
+                                row.path(), row.path().equals(call.path()) ? acl : below(row, stored), row.aversion())),
                 () -> sender.send(
                         call,
                         sets,
