@@ -3,7 +3,6 @@ package synod.multipaxos;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.Effects;
 import synod.kernel.Health;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -11,38 +10,6 @@ import synod.paxos.Ballot;
 
 /** Input of a replica of the log. */
 public sealed interface Event {
-    /** Calls the method of {@code handler} for this kind of event. */
-    void handle(Handler handler, long now, Effects<Message, Record, Value> out);
-
-    /** One method per kind of event. A new kind does not compile until every handler has a method for it. */
-    interface Handler {
-        void onReceived(long now, Received event, Effects<Message, Record, Value> out);
-
-        void onTick(long now, Tick event, Effects<Message, Record, Value> out);
-
-        void onPropose(long now, Propose event, Effects<Message, Record, Value> out);
-
-        void onReadIndex(long now, ReadIndex event, Effects<Message, Record, Value> out);
-
-        void onTransfer(long now, Transfer event, Effects<Message, Record, Value> out);
-
-        void onChangeMembership(long now, ChangeMembership event, Effects<Message, Record, Value> out);
-
-        void onSnapshotSaved(long now, SnapshotSaved event, Effects<Message, Record, Value> out);
-
-        void onJournalRead(long now, JournalRead event, Effects<Message, Record, Value> out);
-
-        void onDiskChanged(long now, DiskChanged event, Effects<Message, Record, Value> out);
-
-        void onReported(long now, Reported event, Effects<Message, Record, Value> out);
-
-        void onLinkDown(long now, LinkDown event, Effects<Message, Record, Value> out);
-
-        void onLinkUp(long now, LinkUp event, Effects<Message, Record, Value> out);
-
-        void onReceiving(long now, Receiving event, Effects<Message, Record, Value> out);
-    }
-
     /**
      * A message arrived. Messages that this node sent to itself arrive in the same way.
      *
@@ -53,11 +20,6 @@ public sealed interface Event {
         public Received(NodeId from, Message message) {
             this(from, message, null);
         }
-
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onReceived(now, this, out);
-        }
     }
 
     /**
@@ -65,12 +27,7 @@ public sealed interface Event {
      *
      * @param coin 64 random bits, drawn for this tick
      */
-    record Tick(long coin) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onTick(now, this, out);
-        }
-    }
+    record Tick(long coin) implements Event {}
 
     /**
      * Adds a command to the log. Only an established leader with room in its window accepts it. Otherwise the command
@@ -83,11 +40,6 @@ public sealed interface Event {
         /** Proposes a command that needs the disks of a quorum. */
         public Propose(Bytes command) {
             this(command, false);
-        }
-
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onPropose(now, this, out);
         }
     }
 
@@ -104,11 +56,6 @@ public sealed interface Event {
         public ReadIndex(long token, boolean isLeaseEnough) {
             this(token, isLeaseEnough, false);
         }
-
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onReadIndex(now, this, out);
-        }
     }
 
     /**
@@ -116,20 +63,10 @@ public sealed interface Event {
      *
      * @param to the new leader, or null for the most suitable voter
      */
-    record Transfer(@Nullable NodeId to) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onTransfer(now, this, out);
-        }
-    }
+    record Transfer(@Nullable NodeId to) implements Event {}
 
     /** A snapshot is durable on this node. A restart needs no slots up to the slot of the snapshot. */
-    record SnapshotSaved(long slot) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onSnapshotSaved(now, this, out);
-        }
-    }
+    record SnapshotSaved(long slot) implements Event {}
 
     /**
      * Answers a {@link JournalNote.Read}.
@@ -137,12 +74,7 @@ public sealed interface Event {
      * @param entries the values from {@code firstSlot} on, up to the first one that is unreadable
      * @param isEarly true if the record of the first slot may not have been durable yet
      */
-    record JournalRead(NodeId reader, long firstSlot, List<Entry> entries, boolean isEarly) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onJournalRead(now, this, out);
-        }
-    }
+    record JournalRead(NodeId reader, long firstSlot, List<Entry> entries, boolean isEarly) implements Event {}
 
     /**
      * The disks of this node have come closer to the log, or have fallen further behind.
@@ -150,12 +82,7 @@ public sealed interface Event {
      * @param isStalled true if the journal is full, or has completed no write for {@link PaxosSettings#longestSilenceNanos}
      * @param isOutOfSpace true if a disk has no free space, even if the journal still writes
      */
-    record DiskChanged(DiskPressure pressure, boolean isStalled, boolean isOutOfSpace) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onDiskChanged(now, this, out);
-        }
-    }
+    record DiskChanged(DiskPressure pressure, boolean isStalled, boolean isOutOfSpace) implements Event {}
 
     /**
      * A peer has reported its progress. The hosts exchange these reports, because the followers send each other no messages of the log.
@@ -165,44 +92,19 @@ public sealed interface Event {
      * @param report its {@link Health#own}; null if its release does not send that
      */
     record Reported(NodeId peer, long learnt, long completeSlot, boolean isVoting, Health.@Nullable Report report)
-            implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onReported(now, this, out);
-        }
-    }
+            implements Event {}
 
     /** The connection to a peer broke. The peer may still be running. */
-    record LinkDown(NodeId peer) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onLinkDown(now, this, out);
-        }
-    }
+    record LinkDown(NodeId peer) implements Event {}
 
     /** A connection to a peer was established. Earlier messages may be lost. */
-    record LinkUp(NodeId peer) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onLinkUp(now, this, out);
-        }
-    }
+    record LinkUp(NodeId peer) implements Event {}
 
     /** A part of a long message has arrived. The peer is running, and its later messages wait behind this one. */
-    record Receiving(NodeId peer) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onReceiving(now, this, out);
-        }
-    }
+    record Receiving(NodeId peer) implements Event {}
 
     /**
      * Replaces the membership. The leader reports {@link ConsensusNote.MembershipChangeRefused} if this is not possible now.
      */
-    record ChangeMembership(Membership membership, ChangeMode mode) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onChangeMembership(now, this, out);
-        }
-    }
+    record ChangeMembership(Membership membership, ChangeMode mode) implements Event {}
 }

@@ -48,31 +48,25 @@ final class Generations {
 
     /** Returns the generations that come with a vote or with the identity of a voter; none for other messages. */
     static NodeNumbers in(Message message) {
-        return switch (message.kind()) {
-            case PROMISE -> ((Message.Promise) message).generations();
-            case ACCEPTED -> ((Message.Accepted) message).generations();
-            case WRITTEN -> ((Message.Written) message).vote().generations();
-            case HEARTBEAT_ACK -> ((Message.HeartbeatAck) message).generations();
-            case IDENTITY_REPLY -> ((Message.IdentityReply) message).generations();
-            case GENERATION_REPLY -> ((Message.GenerationReply) message).generations();
-            case PRE_VOTE,
-                    PRE_VOTE_REPLY,
-                    PREPARE,
-                    ACCEPT,
-                    REFUSED,
-                    HEARTBEAT,
-                    CHOSEN,
-                    TIMEOUT_NOW,
-                    LEARN_REQUEST,
-                    LEARNED,
-                    BOOTSTRAP_REQUEST,
-                    BOOTSTRAP_REPLY,
-                    BOOTSTRAP_DONE,
-                    IDENTITY_REQUEST,
-                    NEW_GENERATION,
-                    MEMBERSHIP_STORED,
-                    EARLY_VOTES_STORED,
-                    LINEAGE_REPORT -> NodeNumbers.NONE;
+        return switch (message) {
+            case Message.Accept _, Message.Chosen _, Message.Heartbeat _ -> NodeNumbers.NONE;
+            case Message.Accepted accepted -> accepted.generations();
+            case Message.Written written -> written.vote().generations();
+            case Message.HeartbeatAck ack -> ack.generations();
+            case Message.Promise promise -> promise.generations();
+            case Message.IdentityReply reply -> reply.generations();
+            case Message.GenerationReply reply -> reply.generations();
+            case Message.PreVote _,
+                    Message.PreVoteReply _,
+                    Message.Prepare _,
+                    Message.Refused _,
+                    Message.TimeoutNow _,
+                    Message.LearnRequest _,
+                    Message.Learned _,
+                    Message.MembershipStored _,
+                    Message.EarlyVotesStored _,
+                    Message.LineageReport _,
+                    Message.AboutIdentity _ -> NodeNumbers.NONE;
         };
     }
 }

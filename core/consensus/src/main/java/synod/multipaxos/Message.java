@@ -2,7 +2,6 @@ package synod.multipaxos;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Effects;
 import synod.kernel.NodeId;
 import synod.paxos.Ballot;
 
@@ -11,81 +10,6 @@ import synod.paxos.Ballot;
  * connection, so no message names its sender.
  */
 public sealed interface Message {
-    /** Returns the kind of this message. */
-    Kind kind();
-
-    /** Calls the method of {@code handler} for this kind of message. */
-    void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out);
-
-    /**
-     * Kinds of messages. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs
-     * work.
-     */
-    enum Kind {
-        PRE_VOTE,
-        PRE_VOTE_REPLY,
-        PREPARE,
-        PROMISE,
-        ACCEPT,
-        ACCEPTED,
-        REFUSED,
-        HEARTBEAT,
-        HEARTBEAT_ACK,
-        CHOSEN,
-        TIMEOUT_NOW,
-        LEARN_REQUEST,
-        LEARNED,
-        BOOTSTRAP_REQUEST,
-        BOOTSTRAP_REPLY,
-        BOOTSTRAP_DONE,
-        IDENTITY_REQUEST,
-        IDENTITY_REPLY,
-        NEW_GENERATION,
-        GENERATION_REPLY,
-        MEMBERSHIP_STORED,
-        WRITTEN,
-        EARLY_VOTES_STORED,
-        LINEAGE_REPORT
-    }
-
-    /** One method per kind of message. A new kind does not compile until every handler has a method for it. */
-    interface Handler {
-        void onPreVote(long now, NodeId from, PreVote message, Effects<Message, Record, Value> out);
-
-        void onPreVoteReply(long now, NodeId from, PreVoteReply message, Effects<Message, Record, Value> out);
-
-        void onPrepare(long now, NodeId from, Prepare message, Effects<Message, Record, Value> out);
-
-        void onPromise(long now, NodeId from, Promise message, Effects<Message, Record, Value> out);
-
-        void onAccept(long now, NodeId from, Accept message, Effects<Message, Record, Value> out);
-
-        void onAccepted(long now, NodeId from, Accepted message, Effects<Message, Record, Value> out);
-
-        void onWritten(long now, NodeId from, Written message, Effects<Message, Record, Value> out);
-
-        void onEarlyVotesStored(long now, NodeId from, EarlyVotesStored message, Effects<Message, Record, Value> out);
-
-        void onRefused(long now, NodeId from, Refused message, Effects<Message, Record, Value> out);
-
-        void onHeartbeat(long now, NodeId from, Heartbeat message, Effects<Message, Record, Value> out);
-
-        void onHeartbeatAck(long now, NodeId from, HeartbeatAck message, Effects<Message, Record, Value> out);
-
-        void onChosen(long now, NodeId from, Chosen message, Effects<Message, Record, Value> out);
-
-        void onTimeoutNow(long now, NodeId from, TimeoutNow message, Effects<Message, Record, Value> out);
-
-        void onLearnRequest(long now, NodeId from, LearnRequest message, Effects<Message, Record, Value> out);
-
-        void onLearned(long now, NodeId from, Learned message, Effects<Message, Record, Value> out);
-
-        /** Handles a message about the identity of a replica: a bootstrap or a recovery needs it. */
-        void onIdentityMessage(long now, NodeId from, Message message, Effects<Message, Record, Value> out);
-
-        void onMembershipStored(long now, NodeId from, MembershipStored message, Effects<Message, Record, Value> out);
-    }
-
     // ---- election
 
     /**
@@ -95,34 +19,14 @@ public sealed interface Message {
      * @param ballot the ballot that the sender would use
      * @param chosenUpTo the sender knows that every slot up to this one is chosen
      */
-    record PreVote(Ballot ballot, long chosenUpTo) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.PRE_VOTE;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onPreVote(now, from, this, out);
-        }
-    }
+    record PreVote(Ballot ballot, long chosenUpTo) implements Message {}
 
     /**
      * Answers a {@link PreVote}: the sender hears no leader either, and would promise the ballot.
      *
      * @param waitNanos the asker should wait for this time, because of a lease, a restart or an earlier asker
      */
-    record PreVoteReply(Ballot ballot, long waitNanos) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.PRE_VOTE_REPLY;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onPreVoteReply(now, from, this, out);
-        }
-    }
+    record PreVoteReply(Ballot ballot, long waitNanos) implements Message {}
 
     /**
      * Phase 1a for all slots from {@code firstSlot} on. Asks for a promise to accept nothing below {@code ballot}, and
@@ -130,17 +34,7 @@ public sealed interface Message {
      *
      * @param released the ballot of a leader that gave up its lease in favour of the sender, or {@link Ballot#ZERO}
      */
-    record Prepare(Ballot ballot, long firstSlot, Ballot released) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.PREPARE;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onPrepare(now, from, this, out);
-        }
-    }
+    record Prepare(Ballot ballot, long firstSlot, Ballot released) implements Message {}
 
     /**
      * Phase 1b, or one page of it if there are too many values for one message. The voter sends it after the promise is
@@ -196,16 +90,6 @@ public sealed interface Message {
         public Promise {
             entries = List.copyOf(entries);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.PROMISE;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onPromise(now, from, this, out);
-        }
     }
 
     // ---- replication
@@ -222,16 +106,6 @@ public sealed interface Message {
         public Accept {
             values = List.copyOf(values);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.ACCEPT;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onAccept(now, from, this, out);
-        }
     }
 
     /**
@@ -239,43 +113,13 @@ public sealed interface Message {
      *
      * @param generations the generations that the sender knows, its own among them
      */
-    record Accepted(Ballot ballot, long firstSlot, long lastSlot, NodeNumbers generations) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.ACCEPTED;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onAccepted(now, from, this, out);
-        }
-    }
+    record Accepted(Ballot ballot, long firstSlot, long lastSlot, NodeNumbers generations) implements Message {}
 
     /** An early vote: the kernel of the sender has the values. It counts only together with a vote of each other voter. */
-    record Written(Accepted vote) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.WRITTEN;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onWritten(now, from, this, out);
-        }
-    }
+    record Written(Accepted vote) implements Message {}
 
     /** A replica sends this to itself after a {@link Record.EarlyVotes}. That record is durable when the message arrives. */
-    record EarlyVotesStored(long upTo) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.EARLY_VOTES_STORED;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onEarlyVotesStored(now, from, this, out);
-        }
-    }
+    record EarlyVotesStored(long upTo) implements Message {}
 
     /**
      * The sender knows a higher ballot than that of the request. This message is not needed for safety. It lets a
@@ -284,17 +128,7 @@ public sealed interface Message {
      * @param ballot the refused ballot
      * @param higher the higher ballot. A voter that takes back its answer to a {@link PreVote} names the leader that has returned instead
      */
-    record Refused(Ballot ballot, Ballot higher) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.REFUSED;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onRefused(now, from, this, out);
-        }
-    }
+    record Refused(Ballot ballot, Ballot higher) implements Message {}
 
     /**
      * The leader still leads.
@@ -328,16 +162,6 @@ public sealed interface Message {
         long askedLeaseNanos(PaxosSettings settings) {
             return leaseNanos == FULL_LEASE ? settings.leaseNanos() : leaseNanos;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.HEARTBEAT;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onHeartbeat(now, from, this, out);
-        }
     }
 
     /**
@@ -358,16 +182,6 @@ public sealed interface Message {
         public HeartbeatAck(Ballot ballot, long round, long chosenUpTo, NodeNumbers generations) {
             this(ballot, round, chosenUpTo, generations, 0, 0);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.HEARTBEAT_ACK;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onHeartbeatAck(now, from, this, out);
-        }
     }
 
     /**
@@ -376,17 +190,7 @@ public sealed interface Message {
      *
      * @param upTo every slot up to this one is chosen
      */
-    record Chosen(Ballot ballot, long upTo) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.CHOSEN;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onChosen(now, from, this, out);
-        }
-    }
+    record Chosen(Ballot ballot, long upTo) implements Message {}
 
     /**
      * Asks the receiver to become the leader at once. The sender no longer leads and no longer uses its lease.
@@ -394,32 +198,12 @@ public sealed interface Message {
      * @param ballot the ballot of the sender's leadership
      * @param chosenUpTo the sender knows that every slot up to this one is chosen
      */
-    record TimeoutNow(Ballot ballot, long chosenUpTo) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.TIMEOUT_NOW;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onTimeoutNow(now, from, this, out);
-        }
-    }
+    record TimeoutNow(Ballot ballot, long chosenUpTo) implements Message {}
 
     // ---- learning
 
     /** Asks for the chosen values of a range of slots. */
-    record LearnRequest(long firstSlot, long lastSlot) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.LEARN_REQUEST;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onLearnRequest(now, from, this, out);
-        }
-    }
+    record LearnRequest(long firstSlot, long lastSlot) implements Message {}
 
     /**
      * Answers a {@link LearnRequest}.
@@ -436,19 +220,12 @@ public sealed interface Message {
         public Learned {
             entries = List.copyOf(entries);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.LEARNED;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onLearned(now, from, this, out);
-        }
     }
 
     // ---- bootstrap and recovery
+
+    /** A message about the identity of a replica: a bootstrap or a recovery needs it. */
+    sealed interface AboutIdentity extends Message {}
 
     /**
      * The founder of a new ensemble asks a voter for its disk id.
@@ -456,17 +233,7 @@ public sealed interface Message {
      * @param diskId the founder's disk id
      * @param initialDigest digest of the initial membership and data. The voter refuses another digest than its own
      */
-    record BootstrapRequest(long diskId, long initialDigest) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.BOOTSTRAP_REQUEST;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onIdentityMessage(now, from, this, out);
-        }
-    }
+    record BootstrapRequest(long diskId, long initialDigest) implements AboutIdentity {}
 
     /**
      * Answers a {@link BootstrapRequest}.
@@ -475,17 +242,7 @@ public sealed interface Message {
      * @param founderDiskId the disk id of the request. The sender follows the founder with this disk id from now on
      * @param isRefused true if the sender has already answered a newer disk id of the founder
      */
-    record BootstrapReply(long diskId, long founderDiskId, boolean isRefused) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.BOOTSTRAP_REPLY;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onIdentityMessage(now, from, this, out);
-        }
-    }
+    record BootstrapReply(long diskId, long founderDiskId, boolean isRefused) implements AboutIdentity {}
 
     /**
      * The founder reports that the ensemble exists.
@@ -495,17 +252,7 @@ public sealed interface Message {
      * @param answeredDiskId the value of {@link IdentityRequest#founderDiskId} if this message answers such a request,
      *     otherwise 0. The answer shows the receiver that {@code founderDiskId} is not older than that disk id
      */
-    record BootstrapDone(long founderDiskId, NodeNumbers diskIds, long answeredDiskId) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.BOOTSTRAP_DONE;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onIdentityMessage(now, from, this, out);
-        }
-    }
+    record BootstrapDone(long founderDiskId, NodeNumbers diskIds, long answeredDiskId) implements AboutIdentity {}
 
     /**
      * Asks for the identity of the ensemble. A replica sends it if it does not know whether the ensemble exists, or if
@@ -513,17 +260,7 @@ public sealed interface Message {
      *
      * @param founderDiskId the founder's disk id that the sender answered last, or 0
      */
-    record IdentityRequest(long founderDiskId) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.IDENTITY_REQUEST;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onIdentityMessage(now, from, this, out);
-        }
-    }
+    record IdentityRequest(long founderDiskId) implements AboutIdentity {}
 
     /**
      * Answers an {@link IdentityRequest}. Only a replica that votes sends it.
@@ -535,20 +272,10 @@ public sealed interface Message {
     record IdentityReply(
             NodeNumbers diskIds,
             NodeNumbers generations,
-            @Nullable ChosenMembership membership) implements Message {
+            @Nullable ChosenMembership membership) implements AboutIdentity {
         /** Creates the reply of an ensemble that still has its first membership. */
         public IdentityReply(NodeNumbers diskIds, NodeNumbers generations) {
             this(diskIds, generations, null);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.IDENTITY_REPLY;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onIdentityMessage(now, from, this, out);
         }
     }
 
@@ -557,17 +284,7 @@ public sealed interface Message {
      *
      * @param generation higher than every generation in which the sender can have voted, unless the sender writes back the highest one first
      */
-    record NewGeneration(long generation) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.NEW_GENERATION;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onIdentityMessage(now, from, this, out);
-        }
-    }
+    record NewGeneration(long generation) implements AboutIdentity {}
 
     /**
      * Answers a {@link NewGeneration} after the new generation is durable at the sender. From now on the sender does
@@ -581,33 +298,13 @@ public sealed interface Message {
      */
     record GenerationReply(
             long generation, Ballot promised, long lastAccepted, long chosenUpTo, NodeNumbers generations)
-            implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.GENERATION_REPLY;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onIdentityMessage(now, from, this, out);
-        }
-    }
+            implements AboutIdentity {}
 
     /**
      * A replica sends this to itself when it learns a membership. The message waits for the disk, so the membership and all
      * slots up to it are durable when it arrives.
      */
-    record MembershipStored(long slot) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.MEMBERSHIP_STORED;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            handler.onMembershipStored(now, from, this, out);
-        }
-    }
+    record MembershipStored(long slot) implements Message {}
 
     // ---- log matching
 
@@ -627,15 +324,5 @@ public sealed interface Message {
             boolean isWorking,
             @Nullable Ballot refused,
             boolean wantsAnswer)
-            implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.LINEAGE_REPORT;
-        }
-
-        @Override
-        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
-            // LogMatching takes this message before the roles see it.
-        }
-    }
+            implements Message {}
 }

@@ -20,7 +20,7 @@ import synod.paxos.Ballot;
  * Replica of the log. It connects the roles and forwards each event to them. The acceptor and the learner always exist;
  * the other roles exist while this node has them. The description of the package explains the protocol.
  */
-public final class MultiPaxos implements Core<Event, Message, Record, Value>, Event.Handler, Message.Handler {
+public final class MultiPaxos implements Core<Event, Message, Record, Value> {
     private final NodeId self;
     private final PaxosSettings settings;
     private final MembershipIndex members;
@@ -322,7 +322,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         if (oldCopy().isOld() && !votingStatus.mayLead()) {
             preVoting.end();
         }
-        event.handle(this, now, out);
+        onEvent(now, event, out);
         afterEvent(now, out);
         learner.afterEvent(now);
         if (matching.lineage() != null) {
@@ -412,13 +412,54 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onReceived(long now, Event.Received event, Effects<Message, Record, Value> out) {
+    private void onEvent(long now, Event event, Effects<Message, Record, Value> out) {
+        switch (event) {
+            case Event.Received received -> onReceived(now, received, out);
+            case Event.Propose propose -> onPropose(now, propose, out);
+            case Event.ReadIndex read -> onReadIndex(now, read, out);
+            case Event.Tick tick -> onTick(now, tick, out);
+            case Event.Reported report -> onReported(now, report);
+            case Event.Receiving receiving -> onReceiving(now, receiving, out);
+            case Event.DiskChanged changed -> disk.onChanged(changed);
+            case Event.JournalRead read -> onJournalRead(now, read, out);
+            case Event.SnapshotSaved saved -> learner.onSnapshotSaved(now, saved.slot());
+            case Event.LinkUp up -> onLinkUp(now, up, out);
+            case Event.LinkDown down -> onLinkDown(now, down);
+            case Event.Transfer transfer -> onTransfer(now, transfer, out);
+            case Event.ChangeMembership change -> onChangeMembership(now, change, out);
+        }
+    }
+
+    private void onMessage(long now, NodeId from, Message message, Effects<Message, Record, Value> out) {
+        switch (message) {
+            case Message.Accept accept -> onAccept(now, from, accept, out);
+            case Message.Accepted vote -> onAccepted(now, from, vote, out);
+            case Message.Written vote -> onWritten(now, from, vote, out);
+            case Message.Chosen chosen -> onChosen(now, from, chosen, out);
+            case Message.Heartbeat heartbeat -> onHeartbeat(now, from, heartbeat, out);
+            case Message.HeartbeatAck ack -> onHeartbeatAck(now, from, ack, out);
+            case Message.EarlyVotesStored stored -> onEarlyVotesStored(from, stored);
+            case Message.LearnRequest request -> onLearnRequest(now, from, request, out);
+            case Message.Learned learned -> onLearned(now, from, learned, out);
+            case Message.PreVote preVote -> onPreVote(now, from, preVote, out);
+            case Message.PreVoteReply reply -> onPreVoteReply(now, from, reply, out);
+            case Message.Prepare prepare -> onPrepare(now, from, prepare, out);
+            case Message.Promise promise -> onPromise(now, from, promise, out);
+            case Message.Refused refused -> onRefused(now, from, refused, out);
+            case Message.TimeoutNow timeout -> onTimeoutNow(now, from, timeout, out);
+            case Message.MembershipStored stored -> onMembershipStored(from, stored, out);
+            case Message.AboutIdentity identity -> onIdentityMessage(now, from, identity, out);
+            // LogMatching takes this message before the roles see it.
+            case Message.LineageReport _ -> {}
+        }
+    }
+
+    private void onReceived(long now, Event.Received event, Effects<Message, Record, Value> out) {
         peers.of(event.from()).onHeard(now);
         if (!event.from().equals(self) && (isReplaying() || !disk.admits(event.message()))) {
             out.note(Ignored.of(IgnoreReason.LOG_FULL));
         } else if (matches(now, event, out) && votingStatus.mayHandle(event.from(), event.message(), out)) {
-            event.message().handle(this, now, event.from(), out);
+            onMessage(now, event.from(), event.message(), out);
         }
     }
 
@@ -439,8 +480,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return isMatch;
     }
 
-    @Override
-    public void onTick(long now, Event.Tick event, Effects<Message, Record, Value> out) {
+    private void onTick(long now, Event.Tick event, Effects<Message, Record, Value> out) {
         if (isReplaying()) {
             return;
         }
@@ -554,8 +594,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         preVoting.end();
     }
 
-    @Override
-    public void onPropose(long now, Event.Propose event, Effects<Message, Record, Value> out) {
+    private void onPropose(long now, Event.Propose event, Effects<Message, Record, Value> out) {
         if (leader == null || !leader.hasRoom()) {
             out.note(new ConsensusNote.ProposalDropped(event.command()));
         } else {
@@ -563,8 +602,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onReadIndex(long now, Event.ReadIndex event, Effects<Message, Record, Value> out) {
+    private void onReadIndex(long now, Event.ReadIndex event, Effects<Message, Record, Value> out) {
         if (leader == null || !leader.isEstablished()) {
             out.note(new ConsensusNote.ReadRefused(event.token()));
         } else {
@@ -572,8 +610,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onTransfer(long now, Event.Transfer event, Effects<Message, Record, Value> out) {
+    private void onTransfer(long now, Event.Transfer event, Effects<Message, Record, Value> out) {
         if (leader == null) {
             out.note(new ConsensusNote.TransferFailed(event.to()));
         } else {
@@ -581,8 +618,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onChangeMembership(long now, Event.ChangeMembership event, Effects<Message, Record, Value> out) {
+    private void onChangeMembership(long now, Event.ChangeMembership event, Effects<Message, Record, Value> out) {
         ChangeRefusal refusal = leader == null
                 ? ChangeRefusal.NOT_LEADING
                 : leader.changeMembership(now, event, votingStatus.diskIds(), out);
@@ -618,13 +654,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onSnapshotSaved(long now, Event.SnapshotSaved event, Effects<Message, Record, Value> out) {
-        learner.onSnapshotSaved(now, event.slot());
-    }
-
-    @Override
-    public void onJournalRead(long now, Event.JournalRead event, Effects<Message, Record, Value> out) {
+    private void onJournalRead(long now, Event.JournalRead event, Effects<Message, Record, Value> out) {
         if (!event.reader().equals(self)) {
             pages.onRead(now, peers.of(event.reader()), event, out);
             return;
@@ -636,13 +666,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onDiskChanged(long now, Event.DiskChanged event, Effects<Message, Record, Value> out) {
-        disk.onChanged(event);
-    }
-
-    @Override
-    public void onReported(long now, Event.Reported event, Effects<Message, Record, Value> out) {
+    private void onReported(long now, Event.Reported event) {
         peers.of(event.peer()).onReported(now, event);
         votingStatus.onComplete(event.completeSlot());
     }
@@ -654,14 +678,12 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         prepareHandler.onLink(peer);
     }
 
-    @Override
-    public void onLinkDown(long now, Event.LinkDown event, Effects<Message, Record, Value> out) {
+    private void onLinkDown(long now, Event.LinkDown event) {
         onLink(event.peer(), false);
         detector.onLinkDown(now, event.peer(), members.placeAfter(event.peer()));
     }
 
-    @Override
-    public void onLinkUp(long now, Event.LinkUp event, Effects<Message, Record, Value> out) {
+    private void onLinkUp(long now, Event.LinkUp event, Effects<Message, Record, Value> out) {
         votingStatus.onReached(event.peer());
         onLink(event.peer(), true);
         peers.of(event.peer()).onHeard(now);
@@ -671,8 +693,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onReceiving(long now, Event.Receiving event, Effects<Message, Record, Value> out) {
+    private void onReceiving(long now, Event.Receiving event, Effects<Message, Record, Value> out) {
         peers.of(event.peer()).onReceiving(now);
         if (candidate != null) {
             candidate.onProgress(now);
@@ -681,24 +702,21 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onPreVote(long now, NodeId from, Message.PreVote message, Effects<Message, Record, Value> out) {
+    private void onPreVote(long now, NodeId from, Message.PreVote message, Effects<Message, Record, Value> out) {
         if (prepareHandler.isFromOwner(message.ballot(), from, out)
                 && prepareHandler.onPreVote(now, from, message, leader != null || candidate != null, out)) {
             preVoting.onAgreed(now, from, message.ballot());
         }
     }
 
-    @Override
-    public void onPreVoteReply(
+    private void onPreVoteReply(
             long now, NodeId from, Message.PreVoteReply message, Effects<Message, Record, Value> out) {
         if (preVoting.onReply(now, from, message, out)) {
             becomeCandidate(now, Ballot.ZERO, out);
         }
     }
 
-    @Override
-    public void onPrepare(long now, NodeId from, Message.Prepare message, Effects<Message, Record, Value> out) {
+    private void onPrepare(long now, NodeId from, Message.Prepare message, Effects<Message, Record, Value> out) {
         if (prepareHandler.isFromOwner(message.ballot(), from, out)
                 && prepareHandler.onPrepare(now, from, message, out)) {
             onHigherBallot(now, message.ballot(), out);
@@ -706,8 +724,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onPromise(long now, NodeId from, Message.Promise message, Effects<Message, Record, Value> out) {
+    private void onPromise(long now, NodeId from, Message.Promise message, Effects<Message, Record, Value> out) {
         if (candidate == null || !candidate.ballot().equals(message.ballot())) {
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
         } else if (!members.isVoter(from)) {
@@ -720,8 +737,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onRefused(long now, NodeId from, Message.Refused message, Effects<Message, Record, Value> out) {
+    private void onRefused(long now, NodeId from, Message.Refused message, Effects<Message, Record, Value> out) {
         Ballot current = currentBallot();
         boolean isTakenBack = preVoting.isOpen() && message.higher().isBelow(current);
         if (!message.ballot().equals(current)
@@ -743,8 +759,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return candidate != null ? candidate.ballot() : preVoting.ballot();
     }
 
-    @Override
-    public void onTimeoutNow(long now, NodeId from, Message.TimeoutNow message, Effects<Message, Record, Value> out) {
+    private void onTimeoutNow(long now, NodeId from, Message.TimeoutNow message, Effects<Message, Record, Value> out) {
         if (!prepareHandler.isFromOwner(message.ballot(), from, out)) {
             return;
         }
@@ -774,15 +789,13 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return true;
     }
 
-    @Override
-    public void onAccept(long now, NodeId from, Message.Accept message, Effects<Message, Record, Value> out) {
+    private void onAccept(long now, NodeId from, Message.Accept message, Effects<Message, Record, Value> out) {
         if (follow(now, from, message.ballot(), out)) {
             follower.onAccept(now, from, message, out);
         }
     }
 
-    @Override
-    public void onAccepted(long now, NodeId from, Message.Accepted message, Effects<Message, Record, Value> out) {
+    private void onAccepted(long now, NodeId from, Message.Accepted message, Effects<Message, Record, Value> out) {
         if (leader == null || !leader.ballot().equals(message.ballot())) {
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
         } else if (!members.isVoter(from)) {
@@ -792,8 +805,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onWritten(long now, NodeId from, Message.Written message, Effects<Message, Record, Value> out) {
+    private void onWritten(long now, NodeId from, Message.Written message, Effects<Message, Record, Value> out) {
         if (leader != null && leader.ballot().equals(message.vote().ballot()) && members.isVoter(from)) {
             leader.onWritten(now, from, message.vote(), out);
         } else {
@@ -801,24 +813,20 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onEarlyVotesStored(
-            long now, NodeId from, Message.EarlyVotesStored message, Effects<Message, Record, Value> out) {
+    private void onEarlyVotesStored(NodeId from, Message.EarlyVotesStored message) {
         if (from.equals(self)) {
             earlyVotes.onStored(message.upTo());
         }
     }
 
-    @Override
-    public void onHeartbeat(long now, NodeId from, Message.Heartbeat message, Effects<Message, Record, Value> out) {
+    private void onHeartbeat(long now, NodeId from, Message.Heartbeat message, Effects<Message, Record, Value> out) {
         if (follow(now, from, message.ballot(), out)) {
             detector.onHeartbeat(message);
             follower.onHeartbeat(now, from, message, out);
         }
     }
 
-    @Override
-    public void onHeartbeatAck(
+    private void onHeartbeatAck(
             long now, NodeId from, Message.HeartbeatAck message, Effects<Message, Record, Value> out) {
         if (leader == null || !leader.ballot().equals(message.ballot())) {
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
@@ -830,15 +838,13 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onChosen(long now, NodeId from, Message.Chosen message, Effects<Message, Record, Value> out) {
+    private void onChosen(long now, NodeId from, Message.Chosen message, Effects<Message, Record, Value> out) {
         if (follow(now, from, message.ballot(), out)) {
             learner.onWatermark(message.ballot(), message.upTo(), now, out);
         }
     }
 
-    @Override
-    public void onLearnRequest(
+    private void onLearnRequest(
             long now, NodeId from, Message.LearnRequest message, Effects<Message, Record, Value> out) {
         if (!members.isMember(from)) {
             if (leader != null && leader.isMembershipStored()) {
@@ -856,8 +862,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onLearned(long now, NodeId from, Message.Learned message, Effects<Message, Record, Value> out) {
+    private void onLearned(long now, NodeId from, Message.Learned message, Effects<Message, Record, Value> out) {
         if (leader != null) {
             onHigherBallot(now, leader.highestBallot(message.entries()), out);
         }
@@ -873,8 +878,8 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onIdentityMessage(long now, NodeId from, Message message, Effects<Message, Record, Value> out) {
+    private void onIdentityMessage(
+            long now, NodeId from, Message.AboutIdentity message, Effects<Message, Record, Value> out) {
         if (votingStatus.onMessage(now, from, message, out)) {
             if (leader != null) {
                 leader.onGenerations(identityStore.generations());
@@ -885,9 +890,8 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
     }
 
-    @Override
-    public void onMembershipStored(
-            long now, NodeId from, Message.MembershipStored message, Effects<Message, Record, Value> out) {
+    private void onMembershipStored(
+            NodeId from, Message.MembershipStored message, Effects<Message, Record, Value> out) {
         if (!from.equals(self)) {
             return;
         }

@@ -306,7 +306,7 @@ final class VotingStatus {
             out.send(from, new Message.IdentityRequest(0));
         }
         if (!mayLead()) {
-            return identityStore.identity().isFormed() || isAboutIdentity(message);
+            return identityStore.identity().isFormed() || isAboutEnsemble(message);
         }
         long newest = Generations.in(message).of(members.self());
         if (newest <= identityStore.generations().of(members.self())) {
@@ -329,29 +329,16 @@ final class VotingStatus {
         return false;
     }
 
-    private static boolean isAboutIdentity(Message message) {
-        return switch (message.kind()) {
-            case BOOTSTRAP_REQUEST, BOOTSTRAP_REPLY, BOOTSTRAP_DONE, IDENTITY_REQUEST, IDENTITY_REPLY -> true;
-            case PRE_VOTE,
-                    PRE_VOTE_REPLY,
-                    PREPARE,
-                    PROMISE,
-                    ACCEPT,
-                    ACCEPTED,
-                    REFUSED,
-                    HEARTBEAT,
-                    HEARTBEAT_ACK,
-                    CHOSEN,
-                    TIMEOUT_NOW,
-                    LEARN_REQUEST,
-                    LEARNED,
-                    NEW_GENERATION,
-                    GENERATION_REPLY,
-                    MEMBERSHIP_STORED,
-                    WRITTEN,
-                    EARLY_VOTES_STORED,
-                    LINEAGE_REPORT -> false;
-        };
+    private static boolean isAboutEnsemble(Message message) {
+        return message instanceof Message.AboutIdentity identity
+                && switch (identity) {
+                    case Message.BootstrapRequest _,
+                            Message.BootstrapReply _,
+                            Message.BootstrapDone _,
+                            Message.IdentityRequest _,
+                            Message.IdentityReply _ -> true;
+                    case Message.NewGeneration _, Message.GenerationReply _ -> false;
+                };
     }
 
     private void startRecovery(long now) {
@@ -382,35 +369,18 @@ final class VotingStatus {
      *
      * @return true if earlier votes of the sender no longer count
      */
-    boolean onMessage(long now, NodeId from, Message message, Effects<Message, Record, Value> out) {
+    boolean onMessage(long now, NodeId from, Message.AboutIdentity message, Effects<Message, Record, Value> out) {
         onReached(from);
-        switch (message.kind()) {
-            case BOOTSTRAP_REQUEST -> onBootstrapRequest(from, (Message.BootstrapRequest) message, out);
-            case BOOTSTRAP_REPLY -> onBootstrapReply(now, from, (Message.BootstrapReply) message, out);
-            case BOOTSTRAP_DONE -> onBootstrapDone(now, from, (Message.BootstrapDone) message, out);
-            case IDENTITY_REQUEST -> onIdentityRequest(from, (Message.IdentityRequest) message, out);
-            case IDENTITY_REPLY -> onIdentityReply(now, from, (Message.IdentityReply) message, out);
-            case GENERATION_REPLY -> onGenerationReply(now, from, (Message.GenerationReply) message, out);
-            case NEW_GENERATION -> {
-                return onNewGeneration(from, (Message.NewGeneration) message, out);
+        switch (message) {
+            case Message.BootstrapRequest request -> onBootstrapRequest(from, request, out);
+            case Message.BootstrapReply reply -> onBootstrapReply(now, from, reply, out);
+            case Message.BootstrapDone done -> onBootstrapDone(now, from, done, out);
+            case Message.IdentityRequest request -> onIdentityRequest(from, request, out);
+            case Message.IdentityReply reply -> onIdentityReply(now, from, reply, out);
+            case Message.GenerationReply reply -> onGenerationReply(now, from, reply, out);
+            case Message.NewGeneration announced -> {
+                return onNewGeneration(from, announced, out);
             }
-            case PRE_VOTE,
-                    PRE_VOTE_REPLY,
-                    PREPARE,
-                    PROMISE,
-                    ACCEPT,
-                    ACCEPTED,
-                    REFUSED,
-                    HEARTBEAT,
-                    HEARTBEAT_ACK,
-                    CHOSEN,
-                    TIMEOUT_NOW,
-                    LEARN_REQUEST,
-                    LEARNED,
-                    MEMBERSHIP_STORED,
-                    WRITTEN,
-                    EARLY_VOTES_STORED,
-                    LINEAGE_REPORT -> throw new IllegalArgumentException(message.kind() + " is not about identities");
         }
         return false;
     }

@@ -51,58 +51,52 @@ final class MembershipChecker {
 
     /** Checks a message at the moment when a core produces it. */
     void onSent(LogNode node, NodeId to, Message message) {
-        switch (message.kind()) {
-            case PROMISE -> {
-                Message.Promise promise = (Message.Promise) message;
+        switch (message) {
+            case Message.Promise promise -> {
                 promises.computeIfAbsent(promise.ballot(), ballot -> new TreeSet<>())
                         .add(node.id);
                 onVote(node);
             }
-            case ACCEPT -> onProposal(node, (Message.Accept) message);
-            case ACCEPTED -> {
-                Message.Accepted vote = (Message.Accepted) message;
+            case Message.Accept accept -> onProposal(node, accept);
+            case Message.Accepted vote -> {
                 require(!vote.ballot().isBelow(votersOf(node).above()), "MC14", node, "accepts a void proposal");
                 onVote(node);
             }
-            case HEARTBEAT_ACK -> {
-                Message.HeartbeatAck ack = (Message.HeartbeatAck) message;
-                learnt.merge(ack.diskId(), ack.chosenUpTo(), Math::max);
-            }
-            case IDENTITY_REPLY -> {
-                Generation generation = new Generation(
-                        to, ((Message.IdentityReply) message).generations().of(to));
+            case Message.HeartbeatAck ack -> learnt.merge(ack.diskId(), ack.chosenUpTo(), Math::max);
+            case Message.IdentityReply reply -> {
+                Generation generation = new Generation(to, reply.generations().of(to));
                 reporters.computeIfAbsent(generation, key -> new TreeSet<>()).add(node.id);
             }
-            case GENERATION_REPLY -> {
-                Generation generation = new Generation(to, ((Message.GenerationReply) message).generation());
+            case Message.GenerationReply reply -> {
+                Generation generation = new Generation(to, reply.generation());
                 witnesses.computeIfAbsent(generation, key -> new TreeSet<>()).add(node.id);
             }
-            case TIMEOUT_NOW ->
+            case Message.TimeoutNow _ ->
                 require(votersOf(node).nodes().contains(to), "MC13", node, "hands over to a node without a vote");
-            case PREPARE -> {
-                Ballot ballot = ((Message.Prepare) message).ballot();
+            case Message.Prepare prepare -> {
+                Ballot ballot = prepare.ballot();
                 require(
                         ballot.isAbove(knownVotersOf(node).above()),
                         "MC14",
                         node,
                         "asks for promises of a void ballot");
             }
-            case PRE_VOTE,
-                    PRE_VOTE_REPLY,
-                    REFUSED,
-                    HEARTBEAT,
-                    CHOSEN,
-                    LEARN_REQUEST,
-                    LEARNED,
-                    BOOTSTRAP_REQUEST,
-                    BOOTSTRAP_REPLY,
-                    BOOTSTRAP_DONE,
-                    IDENTITY_REQUEST,
-                    NEW_GENERATION,
-                    MEMBERSHIP_STORED,
-                    WRITTEN,
-                    EARLY_VOTES_STORED,
-                    LINEAGE_REPORT -> {}
+            case Message.PreVote _,
+                    Message.PreVoteReply _,
+                    Message.Refused _,
+                    Message.Heartbeat _,
+                    Message.Chosen _,
+                    Message.LearnRequest _,
+                    Message.Learned _,
+                    Message.BootstrapRequest _,
+                    Message.BootstrapReply _,
+                    Message.BootstrapDone _,
+                    Message.IdentityRequest _,
+                    Message.NewGeneration _,
+                    Message.MembershipStored _,
+                    Message.Written _,
+                    Message.EarlyVotesStored _,
+                    Message.LineageReport _ -> {}
         }
     }
 

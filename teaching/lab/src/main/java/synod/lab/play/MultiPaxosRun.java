@@ -205,53 +205,38 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
 
     @Override
     Words words(Message message) {
-        return switch (message.kind()) {
-            case PRE_VOTE -> words(((Message.PreVote) message).ballot(), "");
-            case PRE_VOTE_REPLY -> words(((Message.PreVoteReply) message).ballot(), "");
-            case PREPARE -> {
-                Message.Prepare prepare = (Message.Prepare) message;
-                yield words(prepare.ballot(), "from slot " + prepare.firstSlot());
-            }
-            case PROMISE -> {
-                Message.Promise promise = (Message.Promise) message;
-                yield words(
+        return switch (message) {
+            case Message.PreVote preVote -> words(preVote.ballot(), "");
+            case Message.PreVoteReply reply -> words(reply.ballot(), "");
+            case Message.Prepare prepare -> words(prepare.ballot(), "from slot " + prepare.firstSlot());
+            case Message.Promise promise ->
+                words(
                         promise.ballot(),
                         (entries(promise.entries()) + (promise.isInDoubt() ? " in doubt" : "")).strip());
-            }
-            case ACCEPT -> {
-                Message.Accept accept = (Message.Accept) message;
-                yield words(accept.ballot(), values(accept.firstSlot(), accept.values()));
-            }
-            case ACCEPTED -> {
-                Message.Accepted accepted = (Message.Accepted) message;
-                yield words(accepted.ballot(), slots(accepted.firstSlot(), accepted.lastSlot()));
-            }
-            case WRITTEN -> {
-                Message.Accepted vote = ((Message.Written) message).vote();
+            case Message.Accept accept -> words(accept.ballot(), values(accept.firstSlot(), accept.values()));
+            case Message.Accepted accepted ->
+                words(accepted.ballot(), slots(accepted.firstSlot(), accepted.lastSlot()));
+            case Message.Written written -> {
+                Message.Accepted vote = written.vote();
                 yield words(vote.ballot(), slots(vote.firstSlot(), vote.lastSlot()));
             }
-            case REFUSED -> words(((Message.Refused) message).higher(), "");
-            case CHOSEN -> {
-                Message.Chosen chosen = (Message.Chosen) message;
-                yield words(chosen.ballot(), "up to " + chosen.upTo());
-            }
-            case TIMEOUT_NOW -> words(((Message.TimeoutNow) message).ballot(), "");
-            case LEARN_REQUEST -> {
-                Message.LearnRequest request = (Message.LearnRequest) message;
-                yield new Words(slots(request.firstSlot(), request.lastSlot()), Tone.PLAIN, true);
-            }
-            case LEARNED -> new Words(entries(((Message.Learned) message).entries()), Tone.PLAIN, true);
-            case NEW_GENERATION, GENERATION_REPLY -> new Words("", Tone.PLAIN, true);
-            case HEARTBEAT,
-                    HEARTBEAT_ACK,
-                    BOOTSTRAP_REQUEST,
-                    BOOTSTRAP_REPLY,
-                    BOOTSTRAP_DONE,
-                    IDENTITY_REQUEST,
-                    IDENTITY_REPLY,
-                    MEMBERSHIP_STORED,
-                    EARLY_VOTES_STORED,
-                    LINEAGE_REPORT -> new Words("", Tone.PLAIN, false);
+            case Message.Refused refused -> words(refused.higher(), "");
+            case Message.Chosen chosen -> words(chosen.ballot(), "up to " + chosen.upTo());
+            case Message.TimeoutNow timeout -> words(timeout.ballot(), "");
+            case Message.LearnRequest request ->
+                new Words(slots(request.firstSlot(), request.lastSlot()), Tone.PLAIN, true);
+            case Message.Learned learned -> new Words(entries(learned.entries()), Tone.PLAIN, true);
+            case Message.NewGeneration _, Message.GenerationReply _ -> new Words("", Tone.PLAIN, true);
+            case Message.Heartbeat _,
+                    Message.HeartbeatAck _,
+                    Message.BootstrapRequest _,
+                    Message.BootstrapReply _,
+                    Message.BootstrapDone _,
+                    Message.IdentityRequest _,
+                    Message.IdentityReply _,
+                    Message.MembershipStored _,
+                    Message.EarlyVotesStored _,
+                    Message.LineageReport _ -> new Words("", Tone.PLAIN, false);
         };
     }
 

@@ -60,39 +60,39 @@ final class PaxosCodec {
 
     /** Writes the kind of the message and its fields. */
     static void encode(Message message, ByteWriter out) {
-        switch (message.kind()) {
-            case ACCEPT -> write((Message.Accept) message, out);
-            case ACCEPTED -> write(ACCEPTED, (Message.Accepted) message, out);
-            case WRITTEN -> write(WRITTEN, ((Message.Written) message).vote(), out);
-            case EARLY_VOTES_STORED -> {
+        switch (message) {
+            case Message.Accept accept -> write(accept, out);
+            case Message.Accepted accepted -> write(ACCEPTED, accepted, out);
+            case Message.Written written -> write(WRITTEN, written.vote(), out);
+            case Message.Chosen chosen -> write(chosen, out);
+            case Message.Heartbeat heartbeat -> write(heartbeat, out);
+            case Message.HeartbeatAck ack -> write(ack, out);
+            case Message.EarlyVotesStored stored -> {
                 out.writeByte(EARLY_VOTES_STORED);
-                out.writeLong(((Message.EarlyVotesStored) message).upTo());
+                out.writeLong(stored.upTo());
             }
-            case LINEAGE_REPORT -> {
+            case Message.LineageReport report -> {
                 out.writeByte(LINEAGE_REPORT);
-                LineageCodec.encode((Message.LineageReport) message, out);
+                LineageCodec.encode(report, out);
             }
-            case HEARTBEAT -> write((Message.Heartbeat) message, out);
-            case HEARTBEAT_ACK -> write((Message.HeartbeatAck) message, out);
-            case CHOSEN -> write((Message.Chosen) message, out);
-            case LEARN_REQUEST -> write((Message.LearnRequest) message, out);
-            case LEARNED -> write((Message.Learned) message, out);
-            case PRE_VOTE -> write((Message.PreVote) message, out);
-            case PRE_VOTE_REPLY -> write((Message.PreVoteReply) message, out);
-            case PREPARE -> write((Message.Prepare) message, out);
-            case PROMISE -> write((Message.Promise) message, out);
-            case REFUSED -> write((Message.Refused) message, out);
-            case TIMEOUT_NOW -> write((Message.TimeoutNow) message, out);
-            case BOOTSTRAP_REQUEST -> write((Message.BootstrapRequest) message, out);
-            case BOOTSTRAP_REPLY -> write((Message.BootstrapReply) message, out);
-            case BOOTSTRAP_DONE -> write((Message.BootstrapDone) message, out);
-            case IDENTITY_REQUEST -> write((Message.IdentityRequest) message, out);
-            case IDENTITY_REPLY -> write((Message.IdentityReply) message, out);
-            case NEW_GENERATION -> write((Message.NewGeneration) message, out);
-            case GENERATION_REPLY -> write((Message.GenerationReply) message, out);
-            case MEMBERSHIP_STORED -> {
+            case Message.LearnRequest request -> write(request, out);
+            case Message.Learned learned -> write(learned, out);
+            case Message.PreVote preVote -> write(preVote, out);
+            case Message.PreVoteReply reply -> write(reply, out);
+            case Message.Prepare prepare -> write(prepare, out);
+            case Message.Promise promise -> write(promise, out);
+            case Message.Refused refused -> write(refused, out);
+            case Message.TimeoutNow timeout -> write(timeout, out);
+            case Message.BootstrapRequest request -> write(request, out);
+            case Message.BootstrapReply reply -> write(reply, out);
+            case Message.BootstrapDone done -> write(done, out);
+            case Message.IdentityRequest request -> write(request, out);
+            case Message.IdentityReply reply -> write(reply, out);
+            case Message.NewGeneration announced -> write(announced, out);
+            case Message.GenerationReply reply -> write(reply, out);
+            case Message.MembershipStored stored -> {
                 out.writeByte(MEMBERSHIP_STORED);
-                out.writeLong(((Message.MembershipStored) message).slot());
+                out.writeLong(stored.slot());
             }
         }
     }

@@ -263,8 +263,12 @@ class PeerCodecTest {
                     .getClass()
                     .getSimpleName());
         }
-        for (Class<?> kind : Message.class.getPermittedSubclasses()) {
-            assertThat(tried).contains(kind.getSimpleName());
+        for (Class<?> family : List.of(Message.class, Message.AboutIdentity.class)) {
+            for (Class<?> kind : family.getPermittedSubclasses()) {
+                if (kind != Message.AboutIdentity.class) {
+                    assertThat(tried).contains(kind.getSimpleName());
+                }
+            }
         }
         for (Class<?> kind : PeerMessage.class.getPermittedSubclasses()) {
             assertThat(kind == PeerMessage.Paxos.class || tried.contains(kind.getSimpleName()))
