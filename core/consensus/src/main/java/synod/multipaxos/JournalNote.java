@@ -4,7 +4,7 @@ import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 
-/** Orders to a host that {@linkplain MultiPaxos#relyOnJournal reads its journal}. */
+/** Orders to a host that {@linkplain Hosting#readsJournal reads its journal}. */
 public sealed interface JournalNote extends Note {
     /**
      * Asks for the chosen values of delivered or recorded slots. The host answers each order with one {@link Event.JournalRead}.

@@ -16,20 +16,17 @@ final class JournalRecall {
     private final Learner learner;
 
     /** The values after the snapshot up to this slot were left out. */
-    private long lastSlot;
+    private final long lastSlot;
 
     private boolean isReading;
     private long failedSlot;
     private long retryAt;
 
-    JournalRecall(NodeId self, PaxosSettings settings, Learner learner) {
+    JournalRecall(NodeId self, PaxosSettings settings, Learner learner, long leftOutUpTo) {
         this.self = self;
         this.settings = settings;
         this.learner = learner;
-    }
-
-    void begin(long leftOutUpTo) {
-        lastSlot = leftOutUpTo;
+        this.lastSlot = leftOutUpTo;
     }
 
     /** Returns true if the next slot comes from the journal. */

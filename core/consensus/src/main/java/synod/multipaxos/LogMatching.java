@@ -17,7 +17,7 @@ import synod.paxos.Ballot;
  * Lets only the messages of peers with the same {@link Lineage} through. It exchanges lineages with all other peers, until one of the two
  * has adopted that of the other, or has to yield to a quorum. The rules are in {@code docs/internals/decisions/0081-servers-match-their-logs.md}.
  *
- * <p>The host sends {@link #lineageId} with each message, as it was when the core ordered that message.
+ * <p>The public methods change nothing. The host sends {@link #lineageId} with each message, as it was when the core ordered that message.
  */
 public final class LogMatching {
     /** A report to a peer that cannot match soon is repeated after this many intervals of a retransmission. */
@@ -61,7 +61,6 @@ public final class LogMatching {
     private final BooleanSupplier isVoting;
     private final long salt;
     private final TreeMap<NodeId, Comparison> peers = new TreeMap<>();
-    private @Nullable Lineage ofSnapshot;
     private LongSupplier membersVersion;
     private boolean isAllowed;
 
@@ -100,18 +99,13 @@ public final class LogMatching {
         this.salt = TickRandom.mixed(coin);
     }
 
-    /** Takes the lineage of the loaded snapshot. Call it before the first step. */
-    public void onSnapshotLoaded(@Nullable Lineage lineage) {
-        ofSnapshot = lineage;
-    }
-
     /** Sets the source of the slot of the last membership change. A host can leave out the changes that only add or drop a learner. */
-    public void takeMembersVersionFrom(LongSupplier source) {
+    void takeMembersVersionFrom(LongSupplier source) {
         membersVersion = source;
     }
 
     /** Lets this replica begin a lineage. All members must understand lineages, and any two prepare quorums must intersect. */
-    public void allow() {
+    void allow() {
         isAllowed = true;
     }
 
@@ -141,7 +135,7 @@ public final class LogMatching {
     }
 
     /** Takes the only fact that counts in the progress report of a diverged peer. */
-    public void onDivergedProgress(NodeId peer, boolean votes) {
+    void onDivergedProgress(NodeId peer, boolean votes) {
         of(peer).votes = votes;
     }
 
@@ -207,7 +201,7 @@ public final class LogMatching {
         return own == null ? List.of() : List.of(new Record.Adopted(own, List.of()));
     }
 
-    void begin(Effects<Message, Record, Value> out) {
+    void begin(@Nullable Lineage ofSnapshot, Effects<Message, Record, Value> out) {
         store.restore(ofSnapshot, out);
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
  * <ul>
  *   <li><i>Open</i> values are accepted, and not known to be chosen. They are limited to the window of a leader.
  *   <li>The <i>tail</i> has the newest chosen values, for peers that lag behind. It gives way to open values. A chosen value
- *       leaves it if a snapshot contains it, or if the host {@linkplain MultiPaxos#relyOnJournal reads its journal}.
+ *       leaves it if a snapshot contains it, or if the host {@linkplain Hosting#readsJournal reads its journal}.
  *   <li><i>Unsaved</i> values are chosen and in no snapshot. At their limit the replica takes no more commands.
  * </ul>
  *

@@ -11,7 +11,7 @@ import synod.kernel.Quorums;
 import synod.paxos.Ballot;
 
 /**
- * Lookup tables for the newest membership that this node knows to be chosen. {@link MultiPaxos} replaces the membership
+ * Lookup tables for the newest membership that this node knows to be chosen. {@link Roles} replaces the membership
  * between two events, and ends all roles that have counted votes of the earlier one.
  */
 final class MembershipIndex {

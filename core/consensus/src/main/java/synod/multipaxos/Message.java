@@ -46,7 +46,7 @@ public sealed interface Message {
      * @param chosenUpTo the sender knows that every slot up to this one is chosen, so its entries up to here are chosen
      * @param generations the generations that the sender knows, its own among them
      * @param isInDoubt true if the sender may have lost early votes
-     * @param isOldCopy true if the sender is an {@link OldCopy}. The candidate then needs the promises of all voters
+     * @param isOldCopy true if the sender is an {@linkplain LogStatus#isOldCopy old copy}. The candidate then needs the promises of all voters
      */
     record Promise(
             Ballot ballot,

@@ -8,7 +8,7 @@ import synod.paxos.Ballot;
  * disk. If too few voters are intact for that, it may take part in an election in which every voter promises. That leader inherits each write
  * that any disk still has. {@code docs/internals/decisions/0003-voters-recover-before-they-vote.md} has the reasons.
  */
-public final class OldCopy {
+final class OldCopy {
     private enum Phase {
         /** The disk is current, as far as this replica knows. */
         NONE,
@@ -27,21 +27,19 @@ public final class OldCopy {
     /** The last ballot that this replica has promised as an old copy. */
     private Ballot promised = Ballot.ZERO;
 
-    OldCopy() {}
-
     /** Ends the vote of this replica. Its roles end in the next step. */
-    public void reveal() {
+    void reveal() {
         phase = Phase.REVEALED;
         promised = Ballot.ZERO;
     }
 
     /** Returns true from {@link #reveal} until this replica has caught up with what it has forgotten. */
-    public boolean isOld() {
+    boolean isOld() {
         return phase != Phase.NONE;
     }
 
     /** Allows or forbids an election by all voters. They must all understand {@link Message.Promise#isOldCopy}, and match their logs. */
-    public void allowElection(boolean isAllowed) {
+    void allowElection(boolean isAllowed) {
         if (phase == Phase.COMPLETE || phase == Phase.ELECTABLE) {
             phase = isAllowed ? Phase.ELECTABLE : Phase.COMPLETE;
         }

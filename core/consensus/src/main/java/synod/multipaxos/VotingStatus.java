@@ -25,9 +25,9 @@ final class VotingStatus {
     private @Nullable Recovery recovery;
 
     /** Null if a founding needs all voters. */
-    private @Nullable QuorumFounding quorumFounding;
+    private final @Nullable QuorumFounding quorumFounding;
 
-    private boolean isFoundingForbidden;
+    private final boolean isFoundingForbidden;
 
     /** True from the formation of the ensemble until {@link #hasBecomeReady} reports it. */
     private boolean isJustFormed;
@@ -48,7 +48,8 @@ final class VotingStatus {
             IdentityStore identityStore,
             Acceptor acceptor,
             Learner learner,
-            Restored restored) {
+            Restored restored,
+            Hosting.Founding founding) {
         this.members = members;
         this.settings = settings;
         this.random = random;
@@ -56,6 +57,8 @@ final class VotingStatus {
         this.acceptor = acceptor;
         this.learner = learner;
         this.restored = restored;
+        this.quorumFounding = founding == Hosting.Founding.BY_QUORUM ? new QuorumFounding(members) : null;
+        this.isFoundingForbidden = founding == Hosting.Founding.FORBIDDEN;
     }
 
     /**
@@ -83,14 +86,6 @@ final class VotingStatus {
         // This voter has recovered during the change. The new voters must write down its generation too.
         boolean isUnknown = members.isVoter() && listed < own && !Objects.equals(identity.voters(), next.voters());
         return isUnknown && members.canRecover() ? next.withVoting(false) : next;
-    }
-
-    void allowFoundingByQuorum() {
-        quorumFounding = new QuorumFounding(members);
-    }
-
-    void forbidFounding() {
-        isFoundingForbidden = true;
     }
 
     /** Notes that another node runs. */

@@ -7,7 +7,8 @@
  * (2016); Alagappan et al., <i>Protocol-Aware Recovery for Consensus-Based Storage</i> (2018); Michael et al.,
  * <i>Recovering Shared Objects Without Stable Storage</i> (2017).
  *
- * <p><b>Classes.</b> {@link synod.multipaxos.MultiPaxos} receives the events and forwards them to the roles:
+ * <p><b>Classes.</b> {@link synod.multipaxos.MultiPaxos} is the interface for the host: events go in, effects come out, and {@link
+ * synod.multipaxos.LogStatus} answers questions. {@code Roles} makes the replica a follower, a candidate or the leader. The other parts are:
  *
  * <ul>
  *   <li>{@code Acceptor} has the promise and the accepted values. {@code PrepareHandler} answers candidates, and {@code

@@ -65,7 +65,7 @@ class BootstrapTest {
                 .isEmpty();
         assertThat(founder.receive(2, new Message.BootstrapReply(22, request.diskId(), false)))
                 .isEmpty();
-        assertThat(founder.core.isVoting()).isFalse();
+        assertThat(founder.core.status().isVoting()).isFalse();
         List<Object> effects = founder.receive(3, new Message.BootstrapReply(33, request.diskId(), false));
         NodeNumbers diskIds = NodeNumbers.NONE
                 .with(NodeId.of(1), request.diskId())
@@ -75,8 +75,8 @@ class BootstrapTest {
         assertThat(effects)
                 .contains(new Sent(2, new Message.BootstrapDone(request.diskId(), diskIds, 0)))
                 .contains(new Sent(3, new Message.BootstrapDone(request.diskId(), diskIds, 0)));
-        assertThat(founder.core.isVoting()).isTrue();
-        assertThat(founder.core.identity().ensembleId()).isNotZero();
+        assertThat(founder.core.status().isVoting()).isTrue();
+        assertThat(founder.core.status().identity().ensembleId()).isNotZero();
         // A new node has granted no lease before, so it need not wait.
         Message.Prepare prepare = new Message.Prepare(TestReplica.ballot(1, 2), 1, synod.paxos.Ballot.ZERO);
         assertThat(TestReplica.messages(Message.Promise.class, founder.receive(2, prepare)))
@@ -89,7 +89,7 @@ class BootstrapTest {
         Message.BootstrapRequest request = request(founder);
         founder.receive(2, new Message.BootstrapReply(22, request.diskId() + 1, false));
         founder.receive(3, new Message.BootstrapReply(33, request.diskId(), false));
-        assertThat(founder.core.isVoting()).isFalse();
+        assertThat(founder.core.status().isVoting()).isFalse();
         assertThat(founder.notes()).contains(Ignored.of(IgnoreReason.OTHER_FOUNDER));
     }
 
@@ -109,9 +109,9 @@ class BootstrapTest {
                 .with(NodeId.of(3), 33);
         voter.receive(1, new Message.BootstrapDone(7, byTheDead, 0));
         voter.receive(3, new Message.IdentityReply(byTheDead, NodeNumbers.NONE));
-        assertThat(voter.core.isVoting()).isFalse();
+        assertThat(voter.core.status().isVoting()).isFalse();
         voter.receive(1, new Message.BootstrapDone(8, byTheDead, 0));
-        assertThat(voter.core.isVoting()).isTrue();
+        assertThat(voter.core.status().isVoting()).isTrue();
     }
 
     @Test
@@ -127,14 +127,14 @@ class BootstrapTest {
         // The founder had disk id 7 before 8, but the voter does not know the order.
         voter.receive(1, new Message.BootstrapRequest(7, digest));
         voter.receive(1, new Message.BootstrapDone(8, diskIds, 0));
-        assertThat(voter.core.isVoting()).isFalse();
+        assertThat(voter.core.status().isVoting()).isFalse();
         voter.now += voter.settings.retransmitNanos();
         assertThat(voter.tick()).contains(new Sent(1, new Message.IdentityRequest(7)));
         // Only an answer of the founder shows which disk id is the newer one.
         voter.receive(3, new Message.BootstrapDone(8, diskIds, 7));
-        assertThat(voter.core.isVoting()).isFalse();
+        assertThat(voter.core.status().isVoting()).isFalse();
         voter.receive(1, new Message.BootstrapDone(8, diskIds, 7));
-        assertThat(voter.core.isVoting()).isTrue();
+        assertThat(voter.core.status().isVoting()).isTrue();
     }
 
     @Test
@@ -151,8 +151,8 @@ class BootstrapTest {
         TestReplica replaced = blank(2);
         replaced.tick();
         replaced.receive(3, new Message.IdentityReply(TestReplica.DISK_IDS, NodeNumbers.NONE));
-        assertThat(replaced.core.isVoting()).isFalse();
-        assertThat(replaced.core.identity().ensembleId()).isEqualTo(TestReplica.VOTER.ensembleId());
+        assertThat(replaced.core.status().isVoting()).isFalse();
+        assertThat(replaced.core.status().identity().ensembleId()).isEqualTo(TestReplica.VOTER.ensembleId());
         replaced.now += replaced.settings.retransmitNanos();
         replaced.tick();
         assertThat(replaced.notes()).contains(new ConsensusNote.Recovering(0));
@@ -177,7 +177,7 @@ class BootstrapTest {
             voter.notes();
             assertThat(voter.receive(1, telling)).isEmpty();
             assertThat(voter.notes()).containsExactly(Ignored.of(IgnoreReason.NOT_ADDED));
-            assertThat(voter.core.identity().ensembleId()).isZero();
+            assertThat(voter.core.status().identity().ensembleId()).isZero();
         }
     }
 
@@ -219,7 +219,7 @@ class BootstrapTest {
         Message.BootstrapRequest request = request(founder);
         founder.receive(2, new Message.BootstrapReply(22, request.diskId(), false));
         founder.receive(3, new Message.BootstrapReply(33, request.diskId(), false));
-        assertThat(founder.core.isVoting()).isTrue();
+        assertThat(founder.core.status().isVoting()).isTrue();
         assertThat(founder.core.chosenUpTo()).isEqualTo(10);
         assertThat(founder.receive(2, new Message.Heartbeat(TestReplica.ballot(1, 2), 1, 10, List.of())))
                 .isNotEmpty();
@@ -239,7 +239,7 @@ class BootstrapTest {
                 // The identity is not written: next to it, the seed would count as valid after a crash.
                 assertThat(replaced.receive(3, telling)).isEmpty();
                 assertThat(replaced.notes()).containsExactly(new ConsensusNote.SeedRejected());
-                assertThat(replaced.core.identity().ensembleId()).isZero();
+                assertThat(replaced.core.status().identity().ensembleId()).isZero();
             }
         }
     }
@@ -271,7 +271,7 @@ class BootstrapTest {
                 replica.tick();
                 assertThat(replica.receive(3, message)).isEmpty();
                 assertThat(replica.core.chosenUpTo()).isEqualTo(before);
-                assertThat(replica.core.leader()).isNull();
+                assertThat(replica.core.status().leader()).isNull();
             }
         }
     }
@@ -285,7 +285,7 @@ class BootstrapTest {
         joiner.receive(3, new Message.IdentityReply(TestReplica.DISK_IDS, NodeNumbers.NONE, changed));
 
         assertThat(joiner.notes()).contains(new ConsensusNote.SeedRejected());
-        assertThat(joiner.core.identity().isFormed()).isFalse();
+        assertThat(joiner.core.status().identity().isFormed()).isFalse();
     }
 
     @Test

@@ -27,9 +27,9 @@ final class EarlyVotesTest {
         TestReplica replica = new TestReplica(
                 1,
                 PaxosSettings.defaults(),
-                new Restored(Membership.ofVoters(1, 2, 3), 0, null, all, Damage.NONE, false, 5));
-        replica.core.runIn(boot, AFTER_LOSS.bytes());
-        replica.core.allowEarlyVotes();
+                new Restored(Membership.ofVoters(1, 2, 3), 0, null, all, Damage.NONE, false, 5),
+                new Hosting(Hosting.Founding.BY_ALL, false, 0, boot, AFTER_LOSS, null));
+        replica.core.inform(Notice.Allowed.EARLY_VOTES);
         replica.begin();
         return replica;
     }
@@ -168,7 +168,8 @@ final class EarlyVotesTest {
     @Test
     void aVoterThatRecoversEndsTheAnnouncementOfTheLeader() {
         TestReplica leader = announcedLeader();
-        assertThat(leader.receive(3, new Message.HeartbeatAck(leader.core.ballot(), 0, 0, NodeNumbers.NONE)))
+        assertThat(leader.receive(
+                        3, new Message.HeartbeatAck(leader.core.status().ballot(), 0, 0, NodeNumbers.NONE)))
                 .contains(new RecordedEffects.Persisted(Record.EarlyVotes.NONE));
     }
 

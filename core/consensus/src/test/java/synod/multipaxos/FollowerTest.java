@@ -36,8 +36,7 @@ final class FollowerTest {
     /** With five voters, two such votes would let the deposed leader choose a second value. */
     @Test
     void doesNotVoteForASlotThatHasLeftItsMemory() {
-        TestReplica replica = TestReplica.voter(PaxosSettings.tiny(), Damage.NONE);
-        replica.core.relyOnJournal(0);
+        TestReplica replica = TestReplica.voterWithJournal(PaxosSettings.tiny());
         replica.receive(2, new Message.Heartbeat(ballot(1, 2), 1, 0, List.of()));
         replica.receive(3, new Message.Learned(1, List.of(entry(1, ballot(2, 3), command("x".repeat(1_000)))), 1, 1));
         assertThat(replica.core.memory().firstSlot()).isEqualTo(2);

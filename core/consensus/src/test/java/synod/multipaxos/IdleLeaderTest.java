@@ -19,7 +19,7 @@ final class IdleLeaderTest {
     @BeforeEach
     void leadForASecond() {
         ballot = replica.establish();
-        replica.core.allowShortLeases();
+        replica.core.inform(Notice.Allowed.SHORT_LEASES);
         beatFor(1_000);
     }
 
@@ -49,8 +49,9 @@ final class IdleLeaderTest {
     @Test
     void asksForNoLeaseAndStillCountsAsFollowed() {
         assertThat(last.leaseNanos()).isEqualTo(Message.Heartbeat.NO_LEASE);
-        assertThat(replica.core.isLeaseValid(replica.now)).isFalse();
-        assertThat(replica.core.isFollowed(replica.now + 150 * MILLISECOND)).isTrue();
+        assertThat(replica.core.liveness(replica.now).isLeaseValid()).isFalse();
+        assertThat(replica.core.liveness(replica.now + 150 * MILLISECOND).isFollowed())
+                .isTrue();
         assertThat(beat()).isEqualTo(100);
     }
 
@@ -73,9 +74,9 @@ final class IdleLeaderTest {
     void theLeaseEndsThreeSecondsAfterItsLastRead() {
         replica.step(new Event.ReadIndex(1, true));
         beatFor(2_900);
-        assertThat(replica.core.isLeaseValid(replica.now)).isTrue();
+        assertThat(replica.core.liveness(replica.now).isLeaseValid()).isTrue();
         beatFor(200);
-        assertThat(replica.core.isLeaseValid(replica.now)).isFalse();
+        assertThat(replica.core.liveness(replica.now).isLeaseValid()).isFalse();
         assertThat(beat()).isEqualTo(100);
     }
 

@@ -55,7 +55,7 @@ final class LeaderTest {
         }
         long end = replica.now + (areLinksClosed ? 4 : 10) * timeout;
         while (replica.now < end) {
-            assertThat(replica.core.isLeading()).isTrue();
+            assertThat(replica.core.status().isLeading()).isTrue();
             replica.now += replica.settings.heartbeatNanos();
             replica.tick();
         }
@@ -95,8 +95,8 @@ final class LeaderTest {
     void staysLeaderAfterAPauseOfItsOwn() {
         replica.now += 10 * replica.settings.quorumTimeoutNanos();
         replica.tick();
-        assertThat(replica.core.isLeading()).isTrue();
-        assertThat(replica.core.isLeaseValid(replica.now)).isFalse();
+        assertThat(replica.core.status().isLeading()).isTrue();
+        assertThat(replica.core.liveness(replica.now).isLeaseValid()).isFalse();
     }
 
     @Test
@@ -106,7 +106,7 @@ final class LeaderTest {
         replica.acceptedBy(3, ballot, 2, 2);
         assertThat(replica.core.chosenUpTo()).isEqualTo(2);
         keepAlive(replica.settings.silenceNanos() - replica.settings.heartbeatNanos());
-        assertThat(replica.core.isLeading()).isTrue();
+        assertThat(replica.core.status().isLeading()).isTrue();
         keepAlive(replica.settings.heartbeatNanos());
         assertThat(reasons()).containsExactly(StepDownReason.DISK_STALLED);
     }
@@ -127,7 +127,7 @@ final class LeaderTest {
         replica.propose("a");
         replica.acceptedBy(2, ballot, 2, 2);
         keepAlive(10 * timeout);
-        assertThat(replica.core.isLeading()).isTrue();
+        assertThat(replica.core.status().isLeading()).isTrue();
         assertThat(reasons()).isEmpty();
     }
 
@@ -137,7 +137,7 @@ final class LeaderTest {
         replica.propose("a");
         replica.acceptedBy(2, ballot, 2, 2);
         keepAlive(replica.settings.stalledSlotNanos() - timeout, 2);
-        assertThat(replica.core.isLeading()).isTrue();
+        assertThat(replica.core.status().isLeading()).isTrue();
         keepAlive(timeout, 2);
         assertThat(reasons()).containsExactly(StepDownReason.SLOT_STALLED);
     }
@@ -193,8 +193,8 @@ final class LeaderTest {
         TestReplica alone = alone();
         long later = alone.now + 100 * alone.settings.leaseNanos();
         assertThat(alone.core.deadline()).isEqualTo(Long.MAX_VALUE);
-        assertThat(alone.core.isLeaseValid(later)).isTrue();
-        assertThat(alone.core.isFollowed(later)).isTrue();
+        assertThat(alone.core.liveness(later).isLeaseValid()).isTrue();
+        assertThat(alone.core.liveness(later).isFollowed()).isTrue();
     }
 
     /** Delivers the messages that the replica sends to itself, as if its disk needed no time. */

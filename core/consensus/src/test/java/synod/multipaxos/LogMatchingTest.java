@@ -70,8 +70,11 @@ class LogMatchingTest {
         List<Record> records = List.of(new Record.Identified(TestReplica.VOTER), entry);
         Restored restored =
                 new Restored(Membership.ofVoters(1, 2, 3), snapshotSlot, null, records, Damage.NONE, false, coin);
-        TestReplica replica = new TestReplica(1, PaxosSettings.defaults(), restored);
-        replica.core.matching().onSnapshotLoaded(ofSnapshot);
+        TestReplica replica = new TestReplica(
+                1,
+                PaxosSettings.defaults(),
+                restored,
+                new Hosting(Hosting.Founding.BY_ALL, false, 0, 0, Value.NO_OP, ofSnapshot));
         replica.begin();
         return replica;
     }
@@ -326,7 +329,7 @@ class LogMatchingTest {
         TestReplica replica = TestReplica.voter(EMPTY);
         receive(replica, 3, Lineage.EMPTY, new Message.LineageReport(Lineage.EMPTY, 1, 0, false, null, true));
         Ballot ballot = replica.lead();
-        assertThat(replica.core.leader()).isNull();
+        assertThat(replica.core.status().leader()).isNull();
         receive(replica, 3, Lineage.EMPTY, TestReplica.promise(ballot, 1, 1, entry(1, FIRST, command("a"))));
         assertThat(replica.core.matching().lineage()).isEqualTo(child(Lineage.EMPTY, ballot, 2));
     }
@@ -354,7 +357,7 @@ class LogMatchingTest {
         report(replica, 2, newer, false);
         receive(replica, 2, newer, new Message.Accept(newer.id(), 1, List.of(new Value.Lead(newer.id())), 0));
         receive(replica, 2, newer, new Message.Chosen(newer.id(), 1));
-        assertThat(replica.core.isLeaderWorking(replica.now)).isTrue();
+        assertThat(replica.core.liveness(replica.now).isLeaderWorking()).isTrue();
     }
 
     @Test
@@ -382,9 +385,9 @@ class LogMatchingTest {
                 messages(Message.Promise.class, replica.receive(1, new Message.Prepare(ballot, 1, Ballot.ZERO)))
                         .get(0));
         receive(replica, 2, own, TestReplica.promise(ballot, 1, 0));
-        assertThat(replica.core.leader()).isNull();
+        assertThat(replica.core.status().leader()).isNull();
         assertThat(replica.notes()).contains(new LineageNote.AwaitsSlot(1, List.of(NodeId.of(3))));
         replica.step(new Event.Reported(NodeId.of(3), 0, 0, false, null));
-        assertThat(replica.core.leader()).isEqualTo(NodeId.of(1));
+        assertThat(replica.core.status().leader()).isEqualTo(NodeId.of(1));
     }
 }

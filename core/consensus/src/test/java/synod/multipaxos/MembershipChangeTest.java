@@ -47,7 +47,7 @@ class MembershipChangeTest {
     }
 
     private static void answerAsObserver(TestReplica leader, long diskId, long chosenUpTo) {
-        leader.receive(4, new Message.HeartbeatAck(leader.core.ballot(), 0, chosenUpTo, NONE, diskId, 0));
+        leader.receive(4, new Message.HeartbeatAck(leader.core.status().ballot(), 0, chosenUpTo, NONE, diskId, 0));
     }
 
     private static Value.Configure configure(long replacedSlot, Membership membership, long diskIdOfFour) {
@@ -57,7 +57,7 @@ class MembershipChangeTest {
 
     /** Makes the leader count the votes of node 2 and its own for a slot. */
     private static List<Object> choose(TestReplica leader, long slot) {
-        Ballot ballot = leader.core.ballot();
+        Ballot ballot = leader.core.status().ballot();
         leader.receive(1, new Message.Accepted(ballot, slot, slot, NONE));
         return leader.receive(2, new Message.Accepted(ballot, slot, slot, NONE));
     }
@@ -73,12 +73,12 @@ class MembershipChangeTest {
     @Test
     void mc1AndMc4LeaderAsksTheNewVotersForPromises() {
         TestReplica leader = leader();
-        Ballot former = leader.core.ballot();
+        Ballot former = leader.core.status().ballot();
         answerAsObserver(leader, 14, 1);
         leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
         List<Object> effects = choose(leader, 2);
-        assertThat(leader.core.isLeading()).isFalse();
-        assertThat(leader.core.membership()).isEqualTo(FOURTH_FOR_THIRD);
+        assertThat(leader.core.status().isLeading()).isFalse();
+        assertThat(leader.core.status().membership()).isEqualTo(FOURTH_FOR_THIRD);
         assertThat(leader.notes()).contains(new MembershipChanged(2, FOURTH_FOR_THIRD));
         Ballot next = new Ballot(former.round() + 1, 1);
         assertThat(effects)
@@ -122,7 +122,7 @@ class MembershipChangeTest {
         Value.Configure change = configure(0, FOURTH_FOR_THIRD, 14);
         leader.lead(new Entry(1, lower, change), new Entry(2, lower, command("earlier voters")));
         List<Object> effects = choose(leader, 1);
-        assertThat(leader.core.isLeading()).isFalse();
+        assertThat(leader.core.status().isLeading()).isFalse();
         assertThat(leader.core.chosenUpTo()).isEqualTo(1);
         assertThat(effects)
                 .noneMatch(effect -> effect instanceof SentAhead sent && sent.message() instanceof Message.Accept);
@@ -144,13 +144,13 @@ class MembershipChangeTest {
         answerAsObserver(leader, 14, 1);
         leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
         choose(leader, 2);
-        Ballot next = leader.core.ballot();
+        Ballot next = leader.core.status().ballot();
         leader.receive(1, new Message.Promise(next, 3, List.of(), 0, 2, NONE));
         NodeNumbers ofFour = NONE.with(FOUR, Generations.first(2));
         leader.receive(4, new Message.Promise(next, 3, List.of(), 0, 2, ofFour));
         leader.receive(1, new Message.Accepted(next, 3, 3, NONE));
         leader.receive(4, new Message.Accepted(next, 3, 3, ofFour));
-        assertThat(leader.core.isLeading()).isTrue();
+        assertThat(leader.core.status().isLeading()).isTrue();
         leader.receive(1, new Message.MembershipStored(2));
         assertThat(leader.notes()).doesNotContain(new MembershipComplete(2));
         leader.receive(4, new Message.HeartbeatAck(next, 1, 3, ofFour, 0, 2));
@@ -179,9 +179,9 @@ class MembershipChangeTest {
 
     @Test
     void mc9OnlyTheNamedDiskVotesAtOnce() {
-        assertThat(promoted(14, 14).core.isVoting()).isTrue();
+        assertThat(promoted(14, 14).core.status().isVoting()).isTrue();
         TestReplica replaced = promoted(15, 14);
-        assertThat(replaced.core.isVoting()).isFalse();
+        assertThat(replaced.core.status().isVoting()).isFalse();
         replaced.now = replaced.core.deadline();
         replaced.tick();
         assertThat(replaced.notes()).contains(new ConsensusNote.Recovering(0));
@@ -190,7 +190,7 @@ class MembershipChangeTest {
     @Test
     void mc9NewVoterGetsAHigherGenerationThanEarlierDisks() {
         TestReplica leader = leader();
-        leader.receive(2, new Message.HeartbeatAck(leader.core.ballot(), 0, 1, NONE.with(FOUR, 3)));
+        leader.receive(2, new Message.HeartbeatAck(leader.core.status().ballot(), 0, 1, NONE.with(FOUR, 3)));
         answerAsObserver(leader, 14, 1);
         List<Object> effects = leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
         assertThat(effects)
@@ -212,7 +212,7 @@ class MembershipChangeTest {
         Entry late = new Entry(2, ballot(2, 1), configure(0, THREE, 14));
         observer.receive(1, new Message.Learned(2, List.of(late), 1, 2));
         assertThat(observer.core.chosenUpTo()).isEqualTo(2);
-        assertThat(observer.core.membership()).isEqualTo(FOURTH_FOR_THIRD);
+        assertThat(observer.core.status().membership()).isEqualTo(FOURTH_FOR_THIRD);
     }
 
     @Test
@@ -247,20 +247,20 @@ class MembershipChangeTest {
         learn(replica, ballot(1, 2), configure(0, FOURTH_FOR_THIRD, 14));
         replica.receive(2, TestReplica.promise(ballot, 1, 1));
 
-        assertThat(replica.core.leader()).isNull();
+        assertThat(replica.core.status().leader()).isNull();
     }
 
     @Test
     void mc6LeaseEndsWhenTheMembershipIsChosen() {
         TestReplica leader = leader();
-        leader.receive(2, new Message.HeartbeatAck(leader.core.ballot(), 1, 1, NONE));
+        leader.receive(2, new Message.HeartbeatAck(leader.core.status().ballot(), 1, 1, NONE));
         answerAsObserver(leader, 14, 1);
         leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
-        assertThat(leader.core.isLeaseValid(leader.now)).isTrue();
+        assertThat(leader.core.liveness(leader.now).isLeaseValid()).isTrue();
 
         choose(leader, 2);
 
-        assertThat(leader.core.isLeaseValid(leader.now)).isFalse();
+        assertThat(leader.core.liveness(leader.now).isLeaseValid()).isFalse();
     }
 
     @Test
@@ -270,7 +270,7 @@ class MembershipChangeTest {
 
         List<Object> effects = replica.receive(2, new Message.IdentityReply(TestReplica.DISK_IDS, NONE, reported));
 
-        assertThat(replica.core.membership()).isEqualTo(THREE);
+        assertThat(replica.core.status().membership()).isEqualTo(THREE);
         assertThat(TestReplica.messages(Message.MembershipStored.class, effects))
                 .isEmpty();
         replica.now += replica.settings.leaseNanos();
@@ -323,7 +323,7 @@ class MembershipChangeTest {
 
         learn(replica, ballot(1, 2), configure(0, FOURTH_FOR_THIRD, 14));
 
-        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.core.status().isVoting()).isFalse();
         assertThat(replica.tick()).contains(new Sent(4, new Message.IdentityRequest(0)));
     }
 
@@ -333,7 +333,7 @@ class MembershipChangeTest {
 
         List<Object> effects = replica.receive(4, new Message.Heartbeat(ballot(3, 4), 1, 7, List.of()));
 
-        assertThat(replica.core.leader()).isEqualTo(FOUR);
+        assertThat(replica.core.status().leader()).isEqualTo(FOUR);
         assertThat(TestReplica.messages(Message.LearnRequest.class, effects))
                 .containsExactly(new Message.LearnRequest(1, 7));
     }
@@ -352,7 +352,7 @@ class MembershipChangeTest {
     @Test
     void mc13LeavingLeaderHandsOverToTheMostAdvancedVoter() {
         TestReplica leader = leader();
-        Ballot ballot = leader.core.ballot();
+        Ballot ballot = leader.core.status().ballot();
         leader.receive(2, new Message.HeartbeatAck(ballot, 1, 0, NONE));
         answerAsObserver(leader, 14, 1);
         leader.step(new Event.ChangeMembership(Membership.ofVoters(2, 3, 4), ChangeMode.PROPOSE));

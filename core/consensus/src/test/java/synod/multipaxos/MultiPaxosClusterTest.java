@@ -71,7 +71,8 @@ class MultiPaxosClusterTest {
     private static void lostDisks(TestCluster cluster) {
         TestNode node = cluster.any();
         boolean haveOthersTheirPromises = cluster.nodes.values().stream()
-                .allMatch(other -> other == node || (other.core != null && other.core.isVoting()));
+                .allMatch(other -> other == node
+                        || (other.core != null && other.core.status().isVoting()));
         if (cluster.random.nextInt(5) > 0 || !haveOthersTheirPromises) {
             crashes(cluster);
         } else if (cluster.random.nextBoolean()) {
@@ -265,10 +266,12 @@ class MultiPaxosClusterTest {
             }
             survive(seed, cluster, crashed -> {});
             long id = java.util.Objects.requireNonNull(cluster.node(1).core)
+                    .status()
                     .identity()
                     .ensembleId();
             assertThat(cluster.nodes.values())
                     .allSatisfy(node -> assertThat(java.util.Objects.requireNonNull(node.core)
+                                    .status()
                                     .identity()
                                     .ensembleId())
                             .isEqualTo(id));

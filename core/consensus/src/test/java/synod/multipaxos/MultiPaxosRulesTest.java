@@ -172,7 +172,7 @@ class MultiPaxosRulesTest {
         Ballot ballot = replica.lead();
         replica.out.effects();
         replica.notes();
-        assertThat(replica.core.isLeading()).isFalse();
+        assertThat(replica.core.status().isLeading()).isFalse();
         assertThat(replica.propose("early")).isEmpty();
         replica.step(new Event.ReadIndex(9, true));
         assertThat(replica.notes())
@@ -181,7 +181,7 @@ class MultiPaxosRulesTest {
         replica.acceptedBy(1, ballot, 1, 1);
         replica.acceptedBy(3, ballot, 1, 1);
         assertThat(replica.notes()).contains(new ConsensusNote.Elected(ballot, 1));
-        assertThat(replica.core.isLeading()).isTrue();
+        assertThat(replica.core.status().isLeading()).isTrue();
         assertThat(messages(Message.Accept.class, replica.propose("now")))
                 .contains(accept(ballot, 2, command("now"), 1));
     }
@@ -233,12 +233,12 @@ class MultiPaxosRulesTest {
         List<Message.Heartbeat> beats = messages(Message.Heartbeat.class, replica.tick());
         assertThat(beats).hasSize(2);
         replica.now = sent + 40 * TestReplica.MILLISECOND;
-        assertThat(replica.core.isLeaseValid(replica.now)).isFalse();
+        assertThat(replica.core.liveness(replica.now).isLeaseValid()).isFalse();
         replica.receive(2, new Message.HeartbeatAck(ballot, beats.get(0).round(), 1, NONE));
         long usable = replica.settings.usableLeaseNanos();
         assertThat(usable).isEqualTo(198 * TestReplica.MILLISECOND);
-        assertThat(replica.core.isLeaseValid(sent + usable - 1)).isTrue();
-        assertThat(replica.core.isLeaseValid(sent + usable)).isFalse();
+        assertThat(replica.core.liveness(sent + usable - 1).isLeaseValid()).isTrue();
+        assertThat(replica.core.liveness(sent + usable).isLeaseValid()).isFalse();
         replica.step(new Event.ReadIndex(3, true));
         assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(3, 1));
     }
@@ -258,7 +258,7 @@ class MultiPaxosRulesTest {
     void leaseFollowsTheRoundTripAndNeverEndsBeforeAnEarlierOne() {
         TestReplica replica = TestReplica.voter();
         Ballot ballot = replica.establish();
-        replica.core.allowShortLeases();
+        replica.core.inform(Notice.Allowed.SHORT_LEASES);
         replica.step(new Event.ReadIndex(1, true));
         long sent = replica.now;
         List<Long> millis = new ArrayList<>();
@@ -272,8 +272,10 @@ class MultiPaxosRulesTest {
                     ? replica.settings.leaseNanos()
                     : beat.leaseNanos();
             millis.add(lease / TestReplica.MILLISECOND);
-            assertThat(replica.core.isLeaseValid(sent + lease / 100 * 99 - 1)).isTrue();
-            assertThat(replica.core.isLeaseValid(sent + lease / 100 * 99)).isFalse();
+            assertThat(replica.core.liveness(sent + lease / 100 * 99 - 1).isLeaseValid())
+                    .isTrue();
+            assertThat(replica.core.liveness(sent + lease / 100 * 99).isLeaseValid())
+                    .isFalse();
         }
         assertThat(millis).containsExactly(200L, 150L, 100L, 77L, 77L, 155L, 105L, 77L);
     }
@@ -302,7 +304,7 @@ class MultiPaxosRulesTest {
         replica.now += replica.settings.heartbeatNanos();
         long before = messages(Message.Heartbeat.class, replica.tick()).get(0).round();
         replica.receive(2, new Message.HeartbeatAck(ballot, before, 1, NONE));
-        assertThat(replica.core.isLeaseValid(replica.now)).isTrue();
+        assertThat(replica.core.liveness(replica.now).isLeaseValid()).isTrue();
         replica.step(new Event.ReadIndex(4, true));
         assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(4, 1));
         assertThat(messages(Message.Heartbeat.class, replica.step(new Event.ReadIndex(5, false))))
@@ -322,11 +324,11 @@ class MultiPaxosRulesTest {
         assertThat(replica.core.hasRoom()).isFalse();
         assertThat(replica.receive(3, new Message.HeartbeatAck(ballot, round, 0, NONE)))
                 .isEmpty();
-        assertThat(replica.core.isLeading()).isTrue();
-        assertThat(replica.core.isLeaseValid(replica.now)).isTrue();
+        assertThat(replica.core.status().isLeading()).isTrue();
+        assertThat(replica.core.liveness(replica.now).isLeaseValid()).isTrue();
         assertThat(replica.receive(2, new Message.HeartbeatAck(ballot, round, 1, NONE)))
                 .containsExactly(new SentAhead(2, new Message.TimeoutNow(ballot, 1)));
-        assertThat(replica.core.isLeaseValid(replica.now)).isFalse();
+        assertThat(replica.core.liveness(replica.now).isLeaseValid()).isFalse();
         assertThat(replica.notes()).contains(new ConsensusNote.SteppedDown(ballot, StepDownReason.TRANSFERRED));
         // The acceptor of the old leader does not wait for the released lease either.
         assertThat(messages(Message.Promise.class, replica.receive(2, new Message.Prepare(ballot(9, 2), 2, ballot))))
@@ -350,8 +352,8 @@ class MultiPaxosRulesTest {
         observer.begin();
         assertThat(observer.receive(2, new Message.IdentityReply(TestReplica.DISK_IDS, NONE)))
                 .hasOnlyElementsOfType(Persisted.class);
-        assertThat(observer.core.identity().ensembleId()).isEqualTo(TestReplica.VOTER.ensembleId());
-        assertThat(observer.core.isVoting()).isFalse();
+        assertThat(observer.core.status().identity().ensembleId()).isEqualTo(TestReplica.VOTER.ensembleId());
+        assertThat(observer.core.status().isVoting()).isFalse();
         assertThat(observer.receive(2, new Message.Prepare(ballot(1, 2), 1, Ballot.ZERO)))
                 .isEmpty();
         assertThat(observer.receive(2, new Message.Heartbeat(ballot(1, 2), 1, 0, List.of())))
@@ -383,7 +385,7 @@ class MultiPaxosRulesTest {
     void recoveredFirst() {
         TestReplica replica =
                 TestReplica.voter(PaxosSettings.defaults(), Damage.RECORDS, new Record.Promised(ballot(1, 2)));
-        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.core.status().isVoting()).isFalse();
         assertThat(replica.receive(2, new Message.Prepare(ballot(4, 2), 1, Ballot.ZERO)))
                 .isEmpty();
         assertThat(replica.receive(2, accept(ballot(4, 2), 1, command("a"), 0))).isEmpty();

@@ -124,7 +124,7 @@ final class PreVoteTest {
             replica.receive(2, new Message.PreVoteReply(own, 0));
         } else {
             assertThat(replica.core.deadline()).isEqualTo(end);
-            assertThat(replica.core.isElecting(replica.now)).isFalse();
+            assertThat(replica.core.liveness(replica.now).isElecting()).isFalse();
             replica.at(end).tick();
         }
         assertThat(replica.notes()).contains(new ConsensusNote.Campaigning(own));
@@ -135,7 +135,7 @@ final class PreVoteTest {
         TestReplica replica = TestReplica.voter();
         replica.campaign();
         long end = replica.now + replica.settings.silenceNanos();
-        while (replica.core.isElecting(replica.now) && replica.now < 2 * end) {
+        while (replica.core.liveness(replica.now).isElecting() && replica.now < 2 * end) {
             replica.at(replica.core.deadline()).tick();
         }
         assertThat(replica.now).isEqualTo(end);

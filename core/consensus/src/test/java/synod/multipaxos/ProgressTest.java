@@ -31,11 +31,10 @@ final class ProgressTest {
     /** The window and the tail hold about four values. */
     private static final PaxosSettings SETTINGS = PaxosSettings.defaults().withSizes(4_000, 4_000, 1 << 30);
 
-    private final TestReplica leader = TestReplica.voter(SETTINGS, Damage.NONE);
+    private final TestReplica leader = TestReplica.voterWithJournal(SETTINGS);
     private final Ballot ballot;
 
     ProgressTest() {
-        leader.core.relyOnJournal(0);
         ballot = leader.establish();
         leader.acceptedBy(3, ballot, 1, 1);
         answer(3, 1);

@@ -15,6 +15,7 @@ import synod.kernel.WeightedQuorums;
 
 /** Tests the founding by a quorum, with voters that reach only some others, late messages and restarts. */
 class QuorumFoundingTest {
+    private static final Hosting BY_QUORUM = new Hosting(Hosting.Founding.BY_QUORUM, false, 0, 0, Value.NO_OP, null);
     private static final Membership THREE = Membership.ofVoters(1, 2, 3);
     private static final Membership FIVE = Membership.ofVoters(1, 2, 3, 4, 5);
     private static final int PATIENCE = QuorumFounding.PATIENT_ROUNDS + 3;
@@ -48,8 +49,7 @@ class QuorumFoundingTest {
             List<Record> records = disks[node] == null ? List.of() : List.of(new Record.Identified(disks[node]));
             Restored restored =
                     new Restored(members, 0, null, records, Damage.NONE, records.isEmpty(), random.nextLong());
-            nodes[node] = new TestReplica(node, PaxosSettings.defaults(), restored);
-            nodes[node].core.allowFoundingByQuorum();
+            nodes[node] = new TestReplica(node, PaxosSettings.defaults(), restored, BY_QUORUM);
         }
 
         void link(int... group) {
@@ -98,7 +98,7 @@ class QuorumFoundingTest {
         }
 
         boolean votes(int node) {
-            return nodes[node].core.isVoting();
+            return nodes[node].core.status().isVoting();
         }
     }
 
@@ -142,13 +142,15 @@ class QuorumFoundingTest {
     void aSeedNeedsAllVoters() {
         Membership heavy = new Membership(THREE.voters(), List.of(), new WeightedQuorums(List.of(10, 1, 1)));
         TestReplica seeded = new TestReplica(
-                1, PaxosSettings.defaults(), new Restored(heavy, 10, null, List.of(), Damage.NONE, 7, true, 1));
-        seeded.core.allowFoundingByQuorum();
+                1,
+                PaxosSettings.defaults(),
+                new Restored(heavy, 10, null, List.of(), Damage.NONE, 7, true, 1),
+                BY_QUORUM);
         for (int round = 0; round < PATIENCE; round++) {
             seeded.now += seeded.settings.retransmitNanos();
             seeded.tick();
         }
-        assertThat(seeded.core.identity().isFormed()).isFalse();
+        assertThat(seeded.core.status().identity().isFormed()).isFalse();
     }
 
     @Test

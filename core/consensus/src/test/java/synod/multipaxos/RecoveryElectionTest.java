@@ -79,8 +79,8 @@ class RecoveryElectionTest {
             cluster.run(30 * SECOND);
 
             MultiPaxos emptied = Objects.requireNonNull(cluster.node(1).core);
-            assertThat(emptied.membership()).isEqualTo(next);
-            assertThat(emptied.isVoting()).isTrue();
+            assertThat(emptied.status().membership()).isEqualTo(next);
+            assertThat(emptied.status().isVoting()).isTrue();
             assertThat(cluster.leader()).isNotNull();
         }
     }
@@ -120,12 +120,12 @@ class RecoveryElectionTest {
 
         replica.receive(2, promise(ballot, 1, 0, entry(1, OLD, command("a"))));
         replica.acceptedBy(1, ballot, 1, 2);
-        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.core.status().isVoting()).isFalse();
 
         replica.acceptedBy(2, ballot, 1, 2);
-        assertThat(replica.core.isLeading()).isTrue();
-        assertThat(replica.core.isVoting()).isTrue();
-        assertThat(replica.core.missingSlots()).isZero();
+        assertThat(replica.core.status().isLeading()).isTrue();
+        assertThat(replica.core.status().isVoting()).isTrue();
+        assertThat(replica.core.status().missingSlots()).isZero();
     }
 
     @Test
@@ -155,7 +155,7 @@ class RecoveryElectionTest {
 
         replica.receive(2, new Message.Promise(campaign(replica), 1, List.of(), 0, 0, GENERATIONS, true));
 
-        assertThat(replica.core.leader()).isNull();
+        assertThat(replica.core.status().leader()).isNull();
         assertThat(replica.notes()).contains(new DurabilityNote.RecoveryInDoubt());
     }
 
@@ -165,7 +165,7 @@ class RecoveryElectionTest {
 
         replica.receive(2, promise(campaign(replica), 1, 0, entry(1, OLD, Value.DAMAGED)));
 
-        assertThat(replica.core.leader()).isNull();
+        assertThat(replica.core.status().leader()).isNull();
         assertThat(replica.notes()).contains(new ConsensusNote.ValueLost(1, OLD));
     }
 
@@ -175,7 +175,7 @@ class RecoveryElectionTest {
         Ballot ballot = campaign(replica);
 
         replica.receive(2, promise(ballot, 1, 0));
-        assertThat(replica.core.leader()).isNull();
+        assertThat(replica.core.status().leader()).isNull();
 
         List<Object> effects = replica.receive(3, promise(ballot, 1, 0, entry(1, OLD, command("a"))));
         assertThat(messages(Message.Accept.class, effects).get(0).values()).startsWith(command("a"));

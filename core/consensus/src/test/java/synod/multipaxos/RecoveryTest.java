@@ -107,11 +107,11 @@ class RecoveryTest {
         replica.receive(2, identityReply(NONE));
         replica.receive(3, identityReply(NONE));
         replica.receive(2, generationReply(ballot(6, 2), 1, 1));
-        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.core.status().isVoting()).isFalse();
         replica.receive(3, generationReply(ballot(5, 3), 2, 0));
-        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.core.status().isVoting()).isFalse();
         replica.receive(2, new Message.Learned(1, List.of(entry(1, ballot(6, 2), command("a"))), 1, 1));
-        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.core.status().isVoting()).isFalse();
         List<Object> effects =
                 replica.receive(3, new Message.Learned(2, List.of(entry(2, ballot(6, 2), command("b"))), 1, 2));
         assertThat(effects)
@@ -119,7 +119,7 @@ class RecoveryTest {
                         new Persisted(new Record.Promised(ballot(6, 2))),
                         new Persisted(
                                 new Record.Identified(withNewDiskId(replica).withGenerations(FIRST))));
-        assertThat(replica.core.isVoting()).isTrue();
+        assertThat(replica.core.status().isVoting()).isTrue();
         assertThat(replica.notes()).contains(new ConsensusNote.Recovered(1, 2));
         assertThat(TestReplica.messages(
                         Message.Refused.class, replica.receive(3, new Message.Prepare(ballot(5, 3), 3, Ballot.ZERO))))
@@ -151,23 +151,23 @@ class RecoveryTest {
         replica.receive(2, generationReply(ballot(6, 2), 0, 0));
         NodeNumbers knowsBetter = FIRST.with(NodeId.of(2), 1);
         replica.receive(3, new Message.GenerationReply(1, ballot(5, 3), 0, 0, knowsBetter));
-        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.core.status().isVoting()).isFalse();
         replica.receive(2, new Message.GenerationReply(1, ballot(6, 2), 0, 0, knowsBetter));
-        assertThat(replica.core.isVoting()).isTrue();
+        assertThat(replica.core.status().isVoting()).isTrue();
     }
 
     @Test
     void aRestartDuringARecoveryStartsANewGeneration() {
         ReplicaIdentity midway = TestReplica.VOTER.withVoting(false).withGenerations(FIRST);
         TestReplica replica = TestReplica.voter(new Record.Identified(midway));
-        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.core.status().isVoting()).isFalse();
         replica.receive(2, identityReply(NONE));
         assertThat(TestReplica.messages(Message.NewGeneration.class, replica.receive(3, identityReply(NONE))))
                 .as("the next disk might choose 1, so 2 must not be on its way")
                 .containsOnly(new Message.NewGeneration(1));
         assertThat(TestReplica.messages(Message.NewGeneration.class, confirm(replica, 1)))
                 .contains(new Message.NewGeneration(2));
-        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.core.status().isVoting()).isFalse();
     }
 
     @Test
@@ -195,7 +195,7 @@ class RecoveryTest {
         assertThat(replica.notes()).contains(new ConsensusNote.PromisesLost());
         replica.now += 10 * replica.settings.electionTimeoutNanos();
         assertThat(replica.tick()).isEmpty();
-        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.core.status().isVoting()).isFalse();
     }
 
     @Test
@@ -232,7 +232,7 @@ class RecoveryTest {
 
     /** A disk that has lost records must not be taken for the one that a membership names. */
     private static ReplicaIdentity withNewDiskId(TestReplica replica) {
-        long diskId = replica.core.identity().diskId();
+        long diskId = replica.core.status().identity().diskId();
         assertThat(diskId).isNotEqualTo(TestReplica.VOTER.diskId());
         return TestReplica.VOTER.withDiskId(diskId);
     }

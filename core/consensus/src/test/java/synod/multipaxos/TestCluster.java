@@ -224,8 +224,10 @@ final class TestCluster {
         TestNode best = null;
         for (TestNode node : nodes.values()) {
             MultiPaxos core = node.core;
-            if (core != null && core.isLeading()) {
-                if (best == null || best.core == null || core.ballot().isAbove(best.core.ballot())) {
+            if (core != null && core.status().isLeading()) {
+                if (best == null
+                        || best.core == null
+                        || core.status().ballot().isAbove(best.core.status().ballot())) {
                     best = node;
                 }
             }
@@ -253,7 +255,7 @@ final class TestCluster {
     }
 
     private void onVote(TestNode from, Proposed proposed) {
-        int index = (from.core == null ? membership : from.core.membership()).indexOf(from.id);
+        int index = (from.core == null ? membership : from.core.status().membership()).indexOf(from.id);
         if (index < 0) {
             throw broken(from.id + " votes and is no voter");
         }
@@ -313,13 +315,16 @@ final class TestCluster {
         if (core.chosenUpTo() != node.applied) {
             throw broken(node.id + " says " + core.chosenUpTo() + " and delivered " + node.applied);
         }
-        if (!core.isLeaseValid(node.localTime(now))) {
+        if (!core.liveness(node.localTime(now)).isLeaseValid()) {
             return;
         }
         for (TestNode other : nodes.values()) {
             MultiPaxos rival = other.core;
-            if (rival != null && rival.isLeading() && rival.ballot().isAbove(core.ballot())) {
-                throw broken(node.id + " trusts its lease while " + other.id + " leads under " + rival.ballot());
+            if (rival != null
+                    && rival.status().isLeading()
+                    && rival.status().ballot().isAbove(core.status().ballot())) {
+                throw broken(node.id + " trusts its lease while " + other.id + " leads under "
+                        + rival.status().ballot());
             }
         }
     }
@@ -357,7 +362,7 @@ final class TestCluster {
             for (TestNode node : nodes.values()) {
                 slowest = Math.min(slowest, node.isUp() ? node.applied : 0);
                 MultiPaxos core = node.core;
-                allVote &= core != null && (core.isVoting() || membership.indexOf(node.id) < 0);
+                allVote &= core != null && (core.status().isVoting() || membership.indexOf(node.id) < 0);
             }
             if (slowest >= goal && allVote) {
                 return;
@@ -369,11 +374,11 @@ final class TestCluster {
             state.append('\n').append(node.id).append(" applied ").append(node.applied);
             if (core != null) {
                 state.append(", leader ")
-                        .append(core.leader())
+                        .append(core.status().leader())
                         .append(", ballot ")
-                        .append(core.ballot());
+                        .append(core.status().ballot());
                 state.append(", voting ")
-                        .append(core.isVoting())
+                        .append(core.status().isVoting())
                         .append(", snapshot ")
                         .append(node.snapshotSlot);
             }

@@ -73,7 +73,7 @@ final class TestNode implements Effects<Message, Record, Value> {
     void start() {
         Restored restored = new Restored(
                 cluster.membership, snapshotSlot, null, durable, damage, isBlank, cluster.random.nextLong());
-        core = MultiPaxos.restore(id, cluster.settings, restored, localTime(cluster.now));
+        core = MultiPaxos.restore(id, cluster.settings, restored, Hosting.BARE, localTime(cluster.now));
         damage = damage == Damage.RECORDS ? damage : Damage.NONE;
         isBlank = false;
         applied = snapshotSlot;

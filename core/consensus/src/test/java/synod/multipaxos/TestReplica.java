@@ -23,8 +23,12 @@ final class TestReplica {
     long now;
 
     TestReplica(int self, PaxosSettings settings, Restored restored) {
+        this(self, settings, restored, Hosting.BARE);
+    }
+
+    TestReplica(int self, PaxosSettings settings, Restored restored, Hosting hosting) {
         this.settings = settings;
-        this.core = MultiPaxos.restore(NodeId.of(self), settings, restored, 0);
+        this.core = MultiPaxos.restore(NodeId.of(self), settings, restored, hosting, 0);
     }
 
     /** Returns voter 1 of three in an existing ensemble, with these records in its journal. */
@@ -33,11 +37,20 @@ final class TestReplica {
     }
 
     static TestReplica voter(PaxosSettings settings, Damage damage, Record... records) {
+        return voter(settings, damage, Hosting.BARE, records);
+    }
+
+    /** Returns a voter whose chosen values may leave the memory. */
+    static TestReplica voterWithJournal(PaxosSettings settings) {
+        return voter(settings, Damage.NONE, new Hosting(Hosting.Founding.BY_ALL, true, 0, 0, Value.NO_OP, null));
+    }
+
+    private static TestReplica voter(PaxosSettings settings, Damage damage, Hosting hosting, Record... records) {
         List<Record> all = new ArrayList<>();
         all.add(new Record.Identified(VOTER));
         all.addAll(List.of(records));
         TestReplica replica = new TestReplica(
-                1, settings, new Restored(Membership.ofVoters(1, 2, 3), 0, null, all, damage, false, 5));
+                1, settings, new Restored(Membership.ofVoters(1, 2, 3), 0, null, all, damage, false, 5), hosting);
         replica.begin();
         return replica;
     }

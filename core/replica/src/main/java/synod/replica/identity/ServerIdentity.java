@@ -14,6 +14,7 @@ import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.multipaxos.LineageNote;
+import synod.multipaxos.Notice;
 import synod.replica.ReplicaNote;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
@@ -181,7 +182,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         // A request of the last node has ended with it.
         links.expect(new TreeMap<>());
         if (starts.isOldCopy()) {
-            host.input("old copy", installed -> installed.log().oldCopy().reveal());
+            host.input("old copy", installed -> installed.log().inform(new Notice.OldCopyRevealed()));
         }
         links.forEachLinked(this::onLinkUp);
         foreign.onInstalled(loop.now(), node);
@@ -255,9 +256,9 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     }
 
     private void reviewOldCopy(PaxosReplica node) {
-        if (node.log().oldCopy().isOld()) {
+        if (node.log().status().isOldCopy()) {
             boolean isAllowed = OldCopyRules.allowsElection(loop.now(), self, node, loss);
-            host.input("old copy", same -> same.log().oldCopy().allowElection(isAllowed));
+            host.input("old copy", same -> same.log().inform(new Notice.OldCopyElection(isAllowed)));
         } else if (starts.isOldCopy() && !node.log().isOldCopyOnDisk()) {
             starts.onRecovered();
         }
@@ -390,7 +391,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     @Override
     public void onOldCopy(String cause, boolean isMarked) {
-        host.input("old copy", node -> node.log().oldCopy().reveal());
+        host.input("old copy", node -> node.log().inform(new Notice.OldCopyRevealed()));
         if (isMarked) {
             loop.log(LogLine.warn(
                     "{}. It keeps its data, and has no vote until it has caught up with the other voters", cause));

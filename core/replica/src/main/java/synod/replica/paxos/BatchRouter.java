@@ -281,7 +281,7 @@ public final class BatchRouter {
         long intervals =
                 Math.min(1 + submitted.getLast().encodedLength() / settings.requestBatchBytes(), MAX_INTERVALS);
         return oldestSince
-                + log.core().roundNanos()
+                + log.status().roundNanos()
                 + Math.max(intervals, 1L << Math.min(repetitions, MAX_DOUBLINGS)) * settings.retransmitNanos();
     }
 }

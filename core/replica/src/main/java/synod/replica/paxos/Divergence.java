@@ -94,7 +94,7 @@ final class Divergence {
 
     /** Returns the comparison without the digests of an earlier lineage. After a rollback, their slots can have other values. */
     private DigestComparison digests() {
-        Ballot present = log.core().matching().lineageId();
+        Ballot present = log.matching().lineageId();
         if (!Objects.equals(present, lineageId)) {
             lineageId = present;
             digests.forget();

@@ -51,7 +51,7 @@ final class LeaderAbsence {
 
     /** Informs the peers while this server misses the leader. Returns true if a quorum misses it too. Due at least for each report. */
     boolean check(long now) {
-        if (log.core().isInTouch(now)) {
+        if (log.liveness(now).isInTouch()) {
             inTouchAt = now;
             return false;
         }

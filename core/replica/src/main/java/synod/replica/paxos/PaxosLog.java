@@ -23,10 +23,14 @@ import synod.multipaxos.Event;
 import synod.multipaxos.JournalNote;
 import synod.multipaxos.Lineage;
 import synod.multipaxos.LineageNote;
+import synod.multipaxos.Liveness;
+import synod.multipaxos.LogExtent;
+import synod.multipaxos.LogMatching;
 import synod.multipaxos.LogMemory;
+import synod.multipaxos.LogStatus;
 import synod.multipaxos.Message;
 import synod.multipaxos.MultiPaxos;
-import synod.multipaxos.OldCopy;
+import synod.multipaxos.Notice;
 import synod.multipaxos.PaxosSettings;
 import synod.multipaxos.Record;
 import synod.multipaxos.ReplicaIdentity;
@@ -110,48 +114,60 @@ public final class PaxosLog implements OrderedLog {
         delivery = receiver;
     }
 
-    /** Returns the protocol, for questions. Its events must pass through this class. */
-    MultiPaxos core() {
-        return core;
+    /** See {@link MultiPaxos#status}. */
+    public LogStatus status() {
+        return core.status();
+    }
+
+    Liveness liveness(long now) {
+        return core.liveness(now);
+    }
+
+    LogMatching matching() {
+        return core.matching();
+    }
+
+    long deadline() {
+        return core.deadline();
+    }
+
+    /** See {@link MultiPaxos#inform}. */
+    public void inform(Notice notice) {
+        core.inform(notice);
     }
 
     public ReplicaIdentity identity() {
-        return core.identity();
+        return status().identity();
     }
 
-    /** See {@link MultiPaxos#intactUpTo}. */
+    /** See {@link LogExtent#intactUpTo}. */
     public long intactUpTo() {
-        return core.intactUpTo();
+        return core.extent().intactUpTo();
     }
 
-    /** See {@link synod.multipaxos.LogMatching#isStranded}. */
+    /** See {@link LogMatching#isStranded}. */
     public boolean isStranded(long now, NodeId peer) {
         return core.matching().isStranded(now, peer);
     }
 
-    /** See {@link MultiPaxos#highestSlot}. */
+    /** See {@link LogExtent#highestSlot}. */
     public long highestSlot() {
-        return core.highestSlot();
+        return core.extent().highestSlot();
     }
 
     /** Returns true if this server has just heard another one that leads. */
     public boolean hearsLeader(long now) {
-        return !core.isLeading() && core.isInTouch(now);
+        return !status().isLeading() && liveness(now).isInTouch();
     }
 
-    /** See {@link MultiPaxos#isInDoubt}. */
+    /** See {@link LogStatus#isInDoubt}. */
     public boolean isInDoubt() {
-        return core.isInDoubt();
-    }
-
-    /** See {@link MultiPaxos#oldCopy}. */
-    public OldCopy oldCopy() {
-        return core.oldCopy();
+        return status().isInDoubt();
     }
 
     /** Returns true until the disk has all that this server has learnt again as an old copy. */
     public boolean isOldCopyOnDisk() {
-        return core.oldCopy().isOld() || journal.durable() < oldCopyPosition;
+        return status().isOldCopy() || journal.durable() < oldCopyPosition;
     }
 
     /** Returns true if the journal has a lineage, which it has from feature level 5 on. */
@@ -234,12 +250,12 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public boolean isReplaying() {
-        return core.isReplaying();
+        return status().isReplaying();
     }
 
     @Override
     public boolean isPartlyLoaded() {
-        return core.isReplaying() || source.awaitsRetry(core.chosenUpTo() + 1);
+        return status().isReplaying() || source.awaitsRetry(core.chosenUpTo() + 1);
     }
 
     @Override
@@ -261,7 +277,7 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public void transfer(long now, @Nullable NodeId to) {
-        if (core.isLeading()) {
+        if (status().isLeading()) {
             step(now, new Event.Transfer(to));
         }
     }
@@ -381,7 +397,7 @@ public final class PaxosLog implements OrderedLog {
 
     private void stepCore(long now, Event event) {
         try {
-            boolean wasOld = core.oldCopy().isOld();
+            boolean wasOld = status().isOldCopy();
             core.step(now, event, effects);
             oldCopyPosition = wasOld ? journal.persisted() : oldCopyPosition;
         } catch (DiskReplacedException e) {
@@ -499,17 +515,17 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public @Nullable NodeId leader() {
-        return core.leader();
+        return status().leader();
     }
 
     @Override
     public boolean isLeading() {
-        return core.isLeading();
+        return status().isLeading();
     }
 
     @Override
     public boolean isVoting() {
-        return core.isVoting();
+        return status().isVoting();
     }
 
     @Override
@@ -534,7 +550,7 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public long ensembleId() {
-        return core.identity().ensembleId();
+        return status().identity().ensembleId();
     }
 
     /** Sets the cluster for each ensemble id, before any input. */
@@ -549,16 +565,16 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public long round() {
-        return core.ballot().election();
+        return status().ballot().election();
     }
 
     @Override
     public Membership deliveredMembership() {
-        ChosenMembership chosen = core.chosenMembership();
+        ChosenMembership chosen = status().chosenMembership();
         if (chosen != null) {
             return chosen.membership();
         }
-        VoterList voters = core.identity().firstVoters();
+        VoterList voters = status().identity().firstVoters();
         return voters == null || voters.equals(VoterList.of(first))
                 ? first
                 : voters.membership(first.observers(), first.addresses());
@@ -567,7 +583,7 @@ public final class PaxosLog implements OrderedLog {
     @Override
     public Bytes snapshotState() {
         ByteWriter out = new ByteWriter(64);
-        ValueCodec.encodeChosen(core.chosenMembership(), out);
+        ValueCodec.encodeChosen(status().chosenMembership(), out);
         Lineage lineage = core.matching().lineage();
         if (lineage != null) {
             LineageCodec.encode(lineage, out);
@@ -577,23 +593,23 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public Membership membership() {
-        return core.membership();
+        return status().membership();
     }
 
     @Override
     public long membershipSlot() {
-        ChosenMembership chosen = core.chosenMembership();
+        ChosenMembership chosen = status().chosenMembership();
         return chosen == null ? 0 : chosen.slot();
     }
 
     /** Returns the number of chosen slots that this server lacks; 0 for one that is no member, because nobody sends them to it. */
     long awaitedSlots() {
-        return core.membership().contains(self) ? core.missingSlots() : 0;
+        return status().membership().contains(self) ? status().missingSlots() : 0;
     }
 
     @Override
     public long newestMembershipSlot() {
-        ChosenMembership recorded = core.identity().membership();
+        ChosenMembership recorded = status().identity().membership();
         return Math.max(membershipSlot(), recorded == null ? 0 : recorded.slot());
     }
 }

@@ -15,15 +15,18 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.Damage;
+import synod.multipaxos.Hosting;
 import synod.multipaxos.MultiPaxos;
 import synod.multipaxos.PaxosSettings;
 import synod.multipaxos.Record;
 import synod.multipaxos.Restored;
+import synod.multipaxos.Value;
 import synod.multipaxos.VoterList;
 import synod.paxos.Ballot;
 import synod.replica.SnapshotMembers;
 import synod.replica.catchup.JournalIndex;
 import synod.replica.catchup.JournalValues;
+import synod.replica.log.LogApplier;
 import synod.replica.log.OtherVotersException;
 import synod.replica.log.UnusableStateException;
 import synod.replica.members.list.ServerList;
@@ -45,8 +48,8 @@ public final class PaxosLogLoader {
     private long firstSlot = Long.MAX_VALUE;
 
     private long lastSlot;
-    private boolean mayQuorumFound;
-    private boolean isFoundingForbidden;
+    private Hosting.Founding founding = Hosting.Founding.BY_ALL;
+    private long boot;
     private Ballot impliedPromise = Ballot.ZERO;
 
     /**
@@ -61,14 +64,10 @@ public final class PaxosLogLoader {
         this.values = new JournalValues(settings);
     }
 
-    /** See {@link MultiPaxos#allowFoundingByQuorum}. */
-    void allowFoundingByQuorum() {
-        mayQuorumFound = true;
-    }
-
-    /** See {@link MultiPaxos#forbidFounding}. */
-    void forbidFounding() {
-        isFoundingForbidden = true;
+    /** Sets two facts of the {@link Hosting}, before the start. */
+    void hostWith(Hosting.Founding allowed, long presentBoot) {
+        founding = allowed;
+        boot = presentBoot;
     }
 
     /**
@@ -245,18 +244,14 @@ public final class PaxosLogLoader {
         Membership first = firstMembers(atSnapshot, chosen);
         Restored restored = new Restored(
                 first, snapshotSlot, chosen, kept, damage, seed, opened.isBlank() && (!hasSnapshot || seed != 0), coin);
-        MultiPaxos core = MultiPaxos.restore(self, settings, restored, now);
-        core.relyOnJournal(leftOut);
-        core.matching().onSnapshotLoaded(SnapshotMembers.lineageIn(snapshotState));
-        if (isFoundingForbidden) {
-            core.forbidFounding();
-        } else if (mayQuorumFound) {
-            core.allowFoundingByQuorum();
-        }
+        Value afterLoss = new Value.Command(LogApplier.possibleLoss());
+        Hosting hosting =
+                new Hosting(founding, true, leftOut, boot, afterLoss, SnapshotMembers.lineageIn(snapshotState));
+        MultiPaxos core = MultiPaxos.restore(self, settings, restored, hosting, now);
         if (opened.isForgetful() || damage == Damage.RECORDS) {
             index.distrust();
         }
-        index.onRecorded(snapshotSlot, core.recordedUpTo());
+        index.onRecorded(snapshotSlot, core.extent().recordedUpTo());
         LogJournal journal =
                 new LogJournal(ports, accepted, index, leftOut, opened.journal().lastPosition(), settings);
         return new PaxosLog(self, first, core, settings, journal, isLeaseEnough, ports);

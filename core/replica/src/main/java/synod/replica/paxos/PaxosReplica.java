@@ -12,6 +12,7 @@ import synod.kernel.NodeId;
 import synod.multipaxos.ChangeMode;
 import synod.multipaxos.Entry;
 import synod.multipaxos.Event;
+import synod.multipaxos.Notice;
 import synod.multipaxos.PaxosSettings;
 import synod.replica.Capability;
 import synod.replica.Freshness;
@@ -96,7 +97,7 @@ public final class PaxosReplica implements Node {
         this.idleHeartbeatNanos = settings.idleHeartbeatNanos();
         this.now = start.now();
         this.wallMillis = start.wallMillis();
-        log.core().matching().takeMembersVersionFrom(members::newestVersion);
+        log.inform(new Notice.MembersVersion(members::newestVersion));
         log.start(new LogDelivery(parts, () -> now, heapCheck));
     }
 
@@ -149,8 +150,9 @@ public final class PaxosReplica implements Node {
 
     /** Returns true if this server hears a leader that has shown its quorum, or is such a leader. */
     public boolean hasWorkingLeader(long freshNow) {
-        return log.core().isLeaderWorking(freshNow)
-                || ((serving.isServing() || knowsOtherQuorum()) && log.core().isInTouch(freshNow));
+        return log.liveness(freshNow).isLeaderWorking()
+                || ((serving.isServing() || knowsOtherQuorum())
+                        && log.liveness(freshNow).isInTouch());
     }
 
     /** While it is held, this server has no clients, and begins no change of the members by itself. */
@@ -204,8 +206,8 @@ public final class PaxosReplica implements Node {
         if (serving.check(isOvertaken, now)) {
             contact.onLeaderReachable(now);
         }
-        sides.onTick(log.core().isFollowed(now), log.core().isLeaderWorking(now));
-        front.clients().endAbandonedSessions(log.core().isLeaderWorking(now));
+        sides.onTick(log.liveness(now).isFollowed(), log.liveness(now).isLeaderWorking());
+        front.clients().endAbandonedSessions(log.liveness(now).isLeaderWorking());
         batches.onTick(now);
     }
 
@@ -319,7 +321,7 @@ public final class PaxosReplica implements Node {
         if (log.membership().hasOneMember()) {
             due = Math.min(due, followUp.deadline());
         }
-        return Math.min(due, Math.min(log.core().deadline(), proposer.deadline()));
+        return Math.min(due, Math.min(log.deadline(), proposer.deadline()));
     }
 
     @Override
@@ -383,7 +385,7 @@ public final class PaxosReplica implements Node {
 
     @Override
     public List<NodeId> divergedPeers() {
-        SortedSet<NodeId> diverged = new TreeSet<>(log.core().matching().divergedMembers(now));
+        SortedSet<NodeId> diverged = new TreeSet<>(log.matching().divergedMembers(now));
         diverged.addAll(split.otherSide());
         return List.copyOf(diverged);
     }
@@ -430,7 +432,7 @@ public final class PaxosReplica implements Node {
         }
         // A copy that was interrupted can end long before the state that this server had on its last disk.
         boolean isPartial = !leases.hasCaughtUp() && isBehind();
-        return isPartial || log.core().isLeaderWorking(freshNow) ? Freshness.CATCHING_UP : Freshness.STALE;
+        return isPartial || log.liveness(freshNow).isLeaderWorking() ? Freshness.CATCHING_UP : Freshness.STALE;
     }
 
     @Override

@@ -5,6 +5,7 @@ import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.multipaxos.Event;
 import synod.multipaxos.LogMatching;
+import synod.multipaxos.Notice;
 import synod.replica.ReplicaNote;
 import synod.replica.ServerReports;
 import synod.replica.ZooKeeperFront;
@@ -72,7 +73,7 @@ final class PeerRouter {
         silentLinks.onHeard(now, from);
         if (!isOfThisHistory(now, from, message)) {
             if (message instanceof PeerMessage.Progress progress) {
-                log.core().matching().onDivergedProgress(from, progress.isVoting());
+                log.inform(new Notice.DivergedProgress(from, progress.isVoting()));
             }
             return;
         }
@@ -119,7 +120,7 @@ final class PeerRouter {
 
     /** The core judges its own messages. Those that can replace the state need a proven match, and all others no known divergence. */
     private boolean isOfThisHistory(long now, NodeId from, PeerMessage message) {
-        LogMatching matching = log.core().matching();
+        LogMatching matching = log.matching();
         if (message instanceof PeerMessage.SnapshotChunk
                 || message instanceof PeerMessage.StateDigest
                 || message instanceof PeerMessage.DigestReply) {
@@ -192,7 +193,7 @@ final class PeerRouter {
                 new CatchUpWatch.Progress(
                         log.chosenUpTo(), log.awaitedSlots(), fetch.arrivedBytes(), fetch.missingBytes()),
                 log.isDiskSlow() || fetch.waitsForDisk());
-        for (NodeId peer : silentLinks.onTick(now, log.core().isInTouch(now) && !log.isLeading())) {
+        for (NodeId peer : silentLinks.onTick(now, log.liveness(now).isInTouch() && !log.isLeading())) {
             // A server that is no member has no reason to send anything.
             if (log.membership().contains(peer) && !members.isRemoved()) {
                 ports.note(new ReplicaNote.SilentLink(peer, SilentLinks.SILENT_NANOS));

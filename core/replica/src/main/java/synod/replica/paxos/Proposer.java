@@ -3,6 +3,7 @@ package synod.replica.paxos;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.multipaxos.Event;
+import synod.multipaxos.Notice;
 import synod.replica.catchup.CommandWindow;
 import synod.replica.log.LogApplier;
 import synod.replica.log.LogSettings;
@@ -95,13 +96,13 @@ final class Proposer {
         switcher.endOfBatch(now, inFlight.isEmpty());
         log.holdCommands(now, isHeld);
         if (applier.featureLevel() >= FeatureLevel.SIXTH) {
-            log.core().allowShortLeases();
+            log.inform(Notice.Allowed.SHORT_LEASES);
         }
         if (applier.featureLevel() >= FeatureLevel.FIFTH) {
-            log.core().matching().allow();
+            log.inform(Notice.Allowed.LOG_MATCHING);
         }
         if (early.areVotesAllowed(applier.featureLevel())) {
-            log.core().allowEarlyVotes();
+            log.inform(Notice.Allowed.EARLY_VOTES);
         }
         if (batches.leads() && !switcher.holdsProposals()) {
             proposeWhileRoom(now, wallMillis);

@@ -9,6 +9,7 @@ import synod.journal.JournalRecord;
 import synod.journal.OpenedJournal;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
+import synod.multipaxos.Hosting.Founding;
 import synod.replica.DiskReader;
 import synod.replica.HeapWatch;
 import synod.replica.ReplicaNote;
@@ -181,11 +182,8 @@ public final class ReplicaStart implements DiskReader {
             services.zookeeper().shipping().onRestored(services.zookeeper().zxid());
         }
         boolean hasCluster = knowsSwitch || !settings.members().mayBootstrap();
-        if (hasCluster && !state.hasSnapshot()) {
-            log.forbidFounding();
-        } else if (settings.members().isLenient()) {
-            log.allowFoundingByQuorum();
-        }
+        Founding founding = settings.members().isLenient() ? Founding.BY_QUORUM : Founding.BY_ALL;
+        log.hostWith(hasCluster && !state.hasSnapshot() ? Founding.FORBIDDEN : founding, durability.boot());
         PaxosLog paxos = log.start(
                 opened,
                 state.slot(),
@@ -197,7 +195,6 @@ public final class ReplicaStart implements DiskReader {
                 start.now() - waitedNanos,
                 start.coin());
         paxos.belongTo(clusterOfLog());
-        paxos.core().runIn(durability.boot(), LogApplier.possibleLoss());
         paxos.source().onSnapshot(state.slot(), snapshotBytes);
         Runnable heapCheck = heapCheck(loaded, services.zookeeper().memory(), log.valueBytes(), log.lastSlot(), watch);
         ReplicaParts parts = new Wiring(ports, paxos, loaded, start).parts(opened.diskId());

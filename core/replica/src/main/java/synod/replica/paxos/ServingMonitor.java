@@ -172,7 +172,7 @@ final class ServingMonitor {
             }
             return false;
         }
-        boolean isInTouch = log.core().isInTouch(now);
+        boolean isInTouch = log.liveness(now).isInTouch();
         boolean returns = wasRemoved || (isInTouch && missedNanos > 0 && !isServing());
         returns |= measureHistory(isOvertaken, now);
         measureData();
@@ -181,7 +181,7 @@ final class ServingMonitor {
         apply(facts(Change.NONE, disk, Contact.RECENT, false, true));
 
         Contact contact =
-                measureContact(isInTouch, log.core().isElecting(now) ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
+                measureContact(isInTouch, log.liveness(now).isElecting() ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
         apply(facts(Change.NONE, disk, contact, missedNanos >= readOnlyNanos, true));
         if (report.state() instanceof ServingState.Draining) {
             apply(facts(Change.NONE, disk, contact, false, clients.closeSessionless()));
@@ -214,7 +214,7 @@ final class ServingMonitor {
 
     /** After a pause, one member with another history is enough, because the rest of its quorum may be out of reach. */
     private boolean mayBeAbandoned(long now) {
-        LogMatching matching = log.core().matching();
+        LogMatching matching = log.matching();
         return matching.isOutnumbered(now) || (now < doubtsQuorumUntil && matching.hasMetDivergedMember(now));
     }
 
@@ -226,7 +226,7 @@ final class ServingMonitor {
             return false;
         }
         boolean isDisputed =
-                !isServing() && !log.core().matching().divergedMembers(now).isEmpty();
+                !isServing() && !log.matching().divergedMembers(now).isEmpty();
         history = isDisputed ? History.DISPUTED : History.MATCHED;
         return wasOvertaken;
     }
@@ -247,13 +247,13 @@ final class ServingMonitor {
     }
 
     private boolean waitsForDisk() {
-        return log.core().missingSlots() > 0 && log.isDiskSlow();
+        return log.status().missingSlots() > 0 && log.isDiskSlow();
     }
 
     /** Returns true if a stall has ended that has kept clients away. */
     private boolean measureDisk(long ranNanos) {
         if (waitsForDisk()) {
-            stall.onWaiting(log.chosenUpTo(), log.core().missingSlots(), ranNanos);
+            stall.onWaiting(log.chosenUpTo(), log.status().missingSlots(), ranNanos);
         } else {
             stall.end();
         }
@@ -269,8 +269,8 @@ final class ServingMonitor {
     private Contact measureContact(boolean isInTouch, long ranNanos) {
         NodeId leader = log.leader();
         missedNanos = isInTouch ? 0 : missedNanos + ranNanos;
-        if (leader != null && log.core().unheardNanos() >= settings.unheardNanos()) {
-            ports.note(new ReplicaNote.NotHeard(leader, log.core().unheardNanos()));
+        if (leader != null && log.status().unheardNanos() >= settings.unheardNanos()) {
+            ports.note(new ReplicaNote.NotHeard(leader, log.status().unheardNanos()));
             ports.relink(leader);
             return Contact.ONE_WAY;
         }
@@ -334,7 +334,7 @@ final class ServingMonitor {
             clients.leases().noteLag();
             ports.note(missedNanos > 0 ? new ReplicaNote.NotServing(missedNanos) : new ReplicaNote.TooFarBehind());
         } else if (lapse == Obstacle.DISK) {
-            ports.note(new CatchUpNote.WaitsForDisk(log.core().missingSlots()));
+            ports.note(new CatchUpNote.WaitsForDisk(log.status().missingSlots()));
         } else if (lapse == Obstacle.NO_LEADER) {
             ports.note(new ReplicaNote.NotServing(missedNanos));
         }

@@ -126,7 +126,7 @@ final class SessionReports {
             answered.report.onConfirmed();
         } else if (log.leader() != null) {
             // The leader is elected, but its first slot is not chosen yet.
-            clients.leases().onExpiryPaused(log.core().roundNanos());
+            clients.leases().onExpiryPaused(log.status().roundNanos());
         }
     }
 
@@ -135,11 +135,11 @@ final class SessionReports {
             reachedLeader = log.leader();
             pacer.onLeaderChanged();
         }
-        if (now < failoverUntil && log.core().isInTouch(now)) {
+        if (now < failoverUntil && log.liveness(now).isInTouch()) {
             failoverUntil = Long.MIN_VALUE;
             // The new leader restarts all session timers. It needs one round for its first slot, and one to confirm a
             // report.
-            clients.leases().onExpiryPaused(2 * log.core().roundNanos());
+            clients.leases().onExpiryPaused(2 * log.status().roundNanos());
         }
         clients.leases().onLeaderReachable();
     }
@@ -180,12 +180,14 @@ final class SessionReports {
         discardOutdated(now);
         boolean isMissed = absence.check(now);
         if (isMissed) {
-            failoverUntil = now + 2 * log.core().roundNanos();
+            failoverUntil = now + 2 * log.status().roundNanos();
         }
         if (isMissed
-                || log.core().isElecting(now)
-                || (self.equals(log.leader()) && !log.isLeading() && log.core().isInTouch(now))) {
-            clients.leases().onExpiryPaused(log.core().roundNanos());
+                || log.liveness(now).isElecting()
+                || (self.equals(log.leader())
+                        && !log.isLeading()
+                        && log.liveness(now).isInTouch())) {
+            clients.leases().onExpiryPaused(log.status().roundNanos());
         }
     }
 

@@ -57,7 +57,7 @@ final class SplitBrain {
 
     /** Returns true if this server must serve no clients. */
     boolean review(long now) {
-        LogMatching matching = log.core().matching();
+        LogMatching matching = log.matching();
         for (LogMatching.OtherQuorum other : matching.otherQuorums(now)) {
             if (counts(other)) {
                 seen.put(other.voter(), new Seen(other, now + EVIDENCE_NANOS));
@@ -91,7 +91,7 @@ final class SplitBrain {
         PeerMessage report = new PeerMessage.Overtaken(
                 other.voter(), members.newestVersion(), other.lacksChange(), haveCommonList(other.voter()));
         linked.forEach(peer -> {
-            if (log.core().matching().isMatched(peer)) {
+            if (log.matching().isMatched(peer)) {
                 peers.send(peer, report);
             }
         });
@@ -120,7 +120,7 @@ final class SplitBrain {
     /** Returns true for a member with this history and these members. One that is behind takes a common change for one of the other side. */
     private boolean comparesAlike(NodeId sender, PeerMessage.Overtaken report) {
         return members.servers().find(sender) != null
-                && log.core().matching().isMatched(sender)
+                && log.matching().isMatched(sender)
                 && report.membersVersion() == members.newestVersion();
     }
 
@@ -206,6 +206,6 @@ final class SplitBrain {
         return log.membership().indexOf(server) >= 0
                 && members.listedBy(server) != null
                 && !seen.containsKey(server)
-                && !log.core().matching().isDiverged(now, server);
+                && !log.matching().isDiverged(now, server);
     }
 }

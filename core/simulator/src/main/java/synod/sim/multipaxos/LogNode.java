@@ -14,8 +14,10 @@ import synod.multipaxos.Damage;
 import synod.multipaxos.DiskPressure;
 import synod.multipaxos.DiskReplacedException;
 import synod.multipaxos.Event;
+import synod.multipaxos.Hosting;
 import synod.multipaxos.Message;
 import synod.multipaxos.MultiPaxos;
+import synod.multipaxos.Notice;
 import synod.multipaxos.PaxosSettings;
 import synod.multipaxos.Record;
 import synod.multipaxos.Restored;
@@ -114,7 +116,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     }
 
     boolean isLeaseValid() {
-        return core != null && core.isLeaseValid(nowNanos());
+        return core != null && core.liveness(nowNanos()).isLeaseValid();
     }
 
     // Start and end.
@@ -148,7 +150,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
                 disk.damage,
                 disk.isBlank,
                 cluster.coin(this));
-        core = MultiPaxos.restore(id, settings, restored, nowNanos());
+        core = MultiPaxos.restore(id, settings, restored, Hosting.BARE, nowNanos());
         pressure = DiskPressure.NONE;
         persisted = 0;
         durable = 0;
@@ -232,7 +234,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             if (number % 2 == 0) {
                 // As in an upgrade, some leaders ask for the full lease in each round, and others only for what their
                 // reads need.
-                core().allowShortLeases();
+                core().inform(Notice.Allowed.SHORT_LEASES);
             }
         } catch (DiskReplacedException e) {
             if (!mayBeDamaged) {
@@ -301,7 +303,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     @Override
     public void persist(Record entry) {
         beforeEffect();
-        isVoting = !cluster.changesMembership() || core().isVoting();
+        isVoting = !cluster.changesMembership() || core().status().isVoting();
         unsynced.add(entry);
         persisted++;
         long slot = entry instanceof Record.Accepted accepted ? accepted.slot() : 0;
@@ -342,7 +344,8 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             throw new LogViolationException("n" + number + " delivers slot " + slot + " after slot " + state.slot);
         }
         Bytes bytes = ValueCodec.encode(value);
-        state = new State(slot, 31 * state.digest + bytes.hashCode(), core().chosenMembership());
+        state = new State(
+                slot, 31 * state.digest + bytes.hashCode(), core().status().chosenMembership());
         cluster.applied(this, state.slot, state.slot, state.digest);
         reads.delivered(slot);
     }
@@ -357,16 +360,16 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             if (other != this
                     && other.isLeaseValid()
                     && other.membershipSlot() <= membershipSlot()
-                    && other.core().ballot().isBelow(ballot)) {
-                throw new LogViolationException(
-                        "LEASE: n" + number + " has the promises of a quorum for " + ballot + " while n" + other.number
-                                + " has a valid lease under " + other.core().ballot());
+                    && other.core().status().ballot().isBelow(ballot)) {
+                throw new LogViolationException("LEASE: n" + number + " has the promises of a quorum for " + ballot
+                        + " while n" + other.number + " has a valid lease under "
+                        + other.core().status().ballot());
             }
         }
     }
 
     private long membershipSlot() {
-        ChosenMembership membership = core().chosenMembership();
+        ChosenMembership membership = core().status().chosenMembership();
         return membership == null ? 0 : membership.slot();
     }
 
@@ -393,7 +396,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             case ConsensusNote.MembershipComplete complete -> {
                 long slot = complete.slot();
                 cluster.memberships().onComplete(this, slot);
-                cluster.onMembershipComplete(slot, core().membership());
+                cluster.onMembershipComplete(slot, core().status().membership());
             }
             case ConsensusNote.Recovering recovering -> cluster.onRecovering(this, recovering.generation());
             case ConsensusNote.Recovered recovered -> cluster.memberships().onRecovered(this, recovered.generation());

@@ -102,8 +102,8 @@ public final class LogSimulation {
 
     private boolean isFormed() {
         return cluster.nodes().stream()
-                .allMatch(node ->
-                        node.isUp() && ((LogNode) node).core().identity().ensembleId() != 0);
+                .allMatch(node -> node.isUp()
+                        && ((LogNode) node).core().status().identity().ensembleId() != 0);
     }
 
     /** Sends a random operation to a random node. */
@@ -166,7 +166,7 @@ public final class LogSimulation {
 
     private @Nullable LogNode leader() {
         for (ClusterNode node : cluster.nodes()) {
-            if (node.isUp() && ((LogNode) node).core().isLeading()) {
+            if (node.isUp() && ((LogNode) node).core().status().isLeading()) {
                 return (LogNode) node;
             }
         }
@@ -264,12 +264,12 @@ public final class LogSimulation {
     private boolean isConverged(List<LogNode> core) {
         LogNode leader = leader();
         for (LogNode node : core) {
-            if (leader != null && !leader.core().membership().contains(node.id)) {
+            if (leader != null && !leader.core().status().membership().contains(node.id)) {
                 // It has left the ensemble.
                 continue;
             }
             boolean hasAll = node.isUp()
-                    && (node.core().isVoting() || !isVoter(node))
+                    && (node.core().status().isVoting() || !isVoter(node))
                     && node.state().slot() == cluster.ledger().chosenUpTo();
             if (!hasAll) {
                 return false;
@@ -279,7 +279,7 @@ public final class LogSimulation {
     }
 
     private static boolean isVoter(LogNode node) {
-        return node.core().membership().indexOf(node.id) >= 0;
+        return node.core().status().membership().indexOf(node.id) >= 0;
     }
 
     private void require(boolean holds, String what, List<LogNode> core) {
@@ -292,9 +292,9 @@ public final class LogSimulation {
                 text.append(
                         node.isUp()
                                 ? ": delivered " + node.state().slot() + ", voting "
-                                        + node.core().isVoting()
-                                        + ", leader " + node.core().leader() + ", ballot "
-                                        + node.core().ballot()
+                                        + node.core().status().isVoting()
+                                        + ", leader " + node.core().status().leader() + ", ballot "
+                                        + node.core().status().ballot()
                                 : ": down");
             }
             throw new LogViolationException(text.toString());

@@ -139,8 +139,8 @@ final class MembershipChecker {
     }
 
     private void onVote(LogNode node) {
-        Generation generation =
-                new Generation(node.id, node.core().identity().generations().of(node.id));
+        Generation generation = new Generation(
+                node.id, node.core().status().identity().generations().of(node.id));
         int first = disks.computeIfAbsent(generation, key -> node.diskNumber());
         require(first == node.diskNumber(), "MC9", node, "votes with the generation of another disk");
     }
@@ -180,12 +180,12 @@ final class MembershipChecker {
     /** Checks a node between two turns. */
     void check(LogNode node) {
         VoteLedger.Voters voters = votersOf(node);
-        ChosenMembership delivered = node.core().chosenMembership();
+        ChosenMembership delivered = node.core().status().chosenMembership();
         long slot = delivered == null ? 0 : delivered.slot();
         require(slot >= voters.slot(), "MC11", node, "has lost a membership");
         require(slot <= voters.slot(), "MC12", node, "uses a membership that has replaced an outdated one");
         require(
-                !node.isLeaseValid() || node.core().ballot().isAbove(voters.above()),
+                !node.isLeaseValid() || node.core().status().ballot().isAbove(voters.above()),
                 "MC6",
                 node,
                 "has a lease of earlier voters");
@@ -198,7 +198,7 @@ final class MembershipChecker {
 
     /** Returns the voters of the membership that the node has recorded. */
     private VoteLedger.Voters knownVotersOf(LogNode node) {
-        ChosenMembership known = node.core().identity().membership();
+        ChosenMembership known = node.core().status().identity().membership();
         return ledger.votersOf(known == null ? 1 : known.slot() + 1);
     }
 

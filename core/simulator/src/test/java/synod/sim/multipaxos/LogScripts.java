@@ -29,9 +29,11 @@ public final class LogScripts {
             MultiPaxos leader = log.node(1).core();
             log.isolate(2);
             log.input(1, log.changeTo(1, 2));
-            log.await("the change is chosen", () -> !leader.isLeading());
+            log.await("the change is chosen", () -> !leader.status().isLeading());
             log.heal();
-            log.await("the new voters have elected the leader", leader::isLeading);
+            log.await(
+                    "the new voters have elected the leader",
+                    () -> leader.status().isLeading());
             log.input(1, log.changeTo(1));
         });
     }
@@ -52,19 +54,23 @@ public final class LogScripts {
     public static @Nullable String votersGrowDuringRecovery(long seed) {
         return ScriptedLog.run(5, seed, log -> {
             LogNode emptied = log.node(3);
-            long before = emptied.core().identity().generations().of(emptied.id);
+            long before = emptied.core().status().identity().generations().of(emptied.id);
             emptied.end(false);
             emptied.loseDisk();
             emptied.start();
             log.await(
                     "a new generation",
-                    () -> emptied.core().identity().generations().of(emptied.id) > before);
+                    () -> emptied.core().status().identity().generations().of(emptied.id) > before);
             log.input(1, new Event.Propose(Bytes.wrap(new byte[] {1})));
             log.await(
                     "both other voters know the new generation",
                     () -> Stream.of(log.node(1), log.node(2))
-                            .allMatch(other ->
-                                    other.core().identity().generations().of(emptied.id) > before));
+                            .allMatch(other -> other.core()
+                                            .status()
+                                            .identity()
+                                            .generations()
+                                            .of(emptied.id)
+                                    > before));
             // Their answers arrive, but it cannot ask for that command, which would complete its recovery.
             log.mute(3);
             log.changeVoters(1, 2, 3, 4, 5);

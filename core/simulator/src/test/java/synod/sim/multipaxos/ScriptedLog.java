@@ -65,7 +65,7 @@ final class ScriptedLog {
     }
 
     private Stream<LogNode> leaders() {
-        return nodes().filter(node -> !node.isPaused() && node.core().isLeading());
+        return nodes().filter(node -> !node.isPaused() && node.core().status().isLeading());
     }
 
     // Requests.
@@ -93,7 +93,8 @@ final class ScriptedLog {
 
     void elect(int number) {
         askLeaders(
-                new Event.Transfer(NodeId.of(number)), () -> node(number).core().isLeading());
+                new Event.Transfer(NodeId.of(number)),
+                () -> node(number).core().status().isLeading());
     }
 
     private void askLeaders(Event request, BooleanSupplier isDone) {

@@ -39,7 +39,7 @@ final class ConditionsPlantedBugTest {
                         "only a leader ends sessions",
                         "a dead session has outlived",
                         "PaxosReplica",
-                        "endAbandonedSessions(log.core().isLeaderWorking(now))",
+                        "endAbandonedSessions(log.liveness(now).isLeaderWorking())",
                         "endAbandonedSessions(false)"),
                 PlantedBug.of(
                         "a server ends a session that has moved",

@@ -46,7 +46,7 @@ final class IdentityScriptsPlantedBugTest {
                 PlantedBug.of(
                                 "only a leader reports a replaced disk",
                                 "the refusal of the replaced disk",
-                                "MultiPaxos",
+                                "multipaxos.Roles",
                                 "votingStatus.reportIfReplaced(from, message.generations(), newest, out);",
                                 "")
                         .inScript("replacedDiskInAnElection"),
@@ -458,7 +458,7 @@ final class IdentityScriptsPlantedBugTest {
                                 "an old copy keeps its vote",
                                 "has forgotten",
                                 "ServerIdentity",
-                                "node -> node.log().oldCopy().reveal()",
+                                "node -> node.log().inform(new Notice.OldCopyRevealed())",
                                 "node -> {}")
                         .inScript("oldCopyMeetsALaggingVoter"));
     }

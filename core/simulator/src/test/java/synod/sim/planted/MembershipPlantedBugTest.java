@@ -52,14 +52,14 @@ final class MembershipPlantedBugTest {
                 bug(
                                 "MC5 a candidate continues with the promises of earlier voters",
                                 "rule ML18 ",
-                                "MultiPaxos",
+                                "multipaxos.Roles",
                                 "candidate = null;\n        preVoting.end();",
                                 "if (newest.membership().voters().size() != members.voters().size()) candidate = null;\n preVoting.end();")
                         .inScript("replacedVoterCampaigns"),
                 bug(
                         "MC6 a leader keeps the lease of the earlier voters",
                         "MC6:",
-                        "MultiPaxos",
+                        "multipaxos.Roles",
                         "Leader former = leader;",
                         "if (isLeaseValid(now)) return;\n Leader former = leader;"),
                 bug(
@@ -77,7 +77,7 @@ final class MembershipPlantedBugTest {
                 bug(
                                 "MC14 a candidate uses a ballot below that of its membership",
                                 "MC14:",
-                                "MultiPaxos",
+                                "multipaxos.Roles",
                                 "highest = newest.ballot().isAbove(highest) ? newest.ballot() : highest;",
                                 "")
                         .and("ReplayedRecords", "max(promised, members.ballot())", "promised")
@@ -89,7 +89,7 @@ final class MembershipPlantedBugTest {
                 bug(
                         "MC1 a follower keeps the earlier voters",
                         "MC1:",
-                        "MultiPaxos",
+                        "multipaxos.Roles",
                         "newest == null || newest.slot() <= members.slot()",
                         "newest == null || leader == null || newest.slot() <= members.slot()"),
                 bug(

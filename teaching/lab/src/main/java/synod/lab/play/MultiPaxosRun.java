@@ -26,10 +26,12 @@ import synod.multipaxos.Damage;
 import synod.multipaxos.DurabilityNote;
 import synod.multipaxos.Entry;
 import synod.multipaxos.Event;
+import synod.multipaxos.Hosting;
 import synod.multipaxos.LogRule;
 import synod.multipaxos.Message;
 import synod.multipaxos.MultiPaxos;
 import synod.multipaxos.NodeNumbers;
+import synod.multipaxos.Notice;
 import synod.multipaxos.PaxosSettings;
 import synod.multipaxos.Record;
 import synod.multipaxos.ReplicaIdentity;
@@ -141,15 +143,15 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         }
         all.addAll(journal);
         servers.set(node, new Server());
+        boots++;
         MultiPaxos core = MultiPaxos.restore(
                 id(node),
                 settings,
                 new Restored(configuration, 0, null, all, Damage.NONE, all.isEmpty(), coin()),
+                new Hosting(Hosting.Founding.BY_ALL, false, 0, boots, new Value.Command(POSSIBLE_LOSS), null),
                 now());
-        boots++;
-        core.runIn(boots, POSSIBLE_LOSS);
         if (hasEarlyVotes) {
-            core.allowEarlyVotes();
+            core.inform(Notice.Allowed.EARLY_VOTES);
         }
         return core;
     }
@@ -435,7 +437,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
             case ConsensusNote.ReadRefused refused -> askLeader(node, refused.token());
             case ConsensusNote.ProposalDropped dropped -> {
                 Bytes command = dropped.command();
-                forward(node, core(node).leader(), command, this::proposal);
+                forward(node, core(node).status().leader(), command, this::proposal);
             }
             case ConsensusNote.QuorumLost _ -> recorder.event(Kind.NOTE, node, "reaches no quorum", "", Tone.PLAIN);
             case ConsensusNote.Recovering _ ->
@@ -476,7 +478,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
 
     /** Asks the leader how far a follower must apply the log before it answers a read, as a real server does. */
     private void askLeader(int node, long token) {
-        NodeId leader = core(node).leader();
+        NodeId leader = core(node).status().leader();
         Read read = servers.get(node).open.get(token);
         if (read == null || leader == null || index(leader) == node) {
             reply(node, token, "refused", reader -> refuse(reader, token));
@@ -566,7 +568,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
                             () -> servers.get(node).answer.equals(expected.get(1)), () -> servers.get(node).answer);
                 case "votes" ->
                     new Expectation(
-                            () -> isUp(node) && core(node).isVoting(),
+                            () -> isUp(node) && core(node).status().isVoting(),
                             () -> view(node).toString());
                 default -> null;
             };
@@ -586,7 +588,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     }
 
     private boolean isEstablished(int node) {
-        return isUp(node) && core(node).isLeading() && servers.get(node).wasLeading;
+        return isUp(node) && core(node).status().isLeading() && servers.get(node).wasLeading;
     }
 
     private List<String> leaders() {
@@ -603,15 +605,17 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     List<String> view(int node) {
         MultiPaxos core = core(node);
         Server server = servers.get(node);
-        NodeId leader = core.leader();
+        NodeId leader = core.status().leader();
         List<String> lines = new ArrayList<>();
-        lines.add((core.isLeading() ? "leads" : leader == null ? "knows no leader" : "follows " + leader)
-                + (core.ballot().equals(Ballot.ZERO) ? "" : ", ballot " + word(core.ballot())));
+        lines.add((core.status().isLeading() ? "leads" : leader == null ? "knows no leader" : "follows " + leader)
+                + (core.status().ballot().equals(Ballot.ZERO)
+                        ? ""
+                        : ", ballot " + word(core.status().ballot())));
         lines.add(server.slot == 0 ? "no slot applied" : "applied slot " + server.slot + ", state " + server.state);
-        if (core.isLeading()) {
-            lines.add(core.isLeaseValid(now()) ? "lease is valid" : "no lease");
+        if (core.status().isLeading()) {
+            lines.add(core.liveness(now()).isLeaseValid() ? "lease is valid" : "no lease");
         }
-        if (!core.isVoting()) {
+        if (!core.status().isVoting()) {
             lines.add("does not vote");
         }
         if (!server.open.isEmpty()) {
@@ -623,13 +627,13 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     @Override
     List<String> summary(int node) {
         Server server = servers.get(node);
-        NodeId leader = core(node).leader();
+        NodeId leader = core(node).status().leader();
         if (names.size() == 1) {
             return List.of("data: " + server.state);
         }
         return List.of(
                 isEstablished(node)
-                        ? "leads, ballot " + word(core(node).ballot())
+                        ? "leads, ballot " + word(core(node).status().ballot())
                         : leader == null || index(leader) == node ? "has no leader" : "follows " + leader,
                 "data: " + server.state);
     }
