@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.feature.console.LoginLinks;
 import synod.server.http.AdminRole;
+import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
 import synod.testkit.Wire;
 
@@ -86,6 +88,23 @@ final class BrowserLoginTest extends ServersTestCase {
         String again = link(Instant.now());
         assertThat(ask("POST /api/v1/login", "Origin: https://here:81", again)).contains("SameSite=Strict; Secure");
         assertThat(ask("POST /api/v1/login", ORIGIN, again)).startsWith("HTTP/1.1 401 ");
+    }
+
+    @Test
+    void peopleWithOneNameKeepTheirLinksAndLoginsUpToTheLimit() throws IOException {
+        serve("");
+        Login first = logIn();
+        String unused = link(Instant.now());
+        Login third = logIn();
+        for (Login login : List.of(first, third, Login.of(ask("POST /api/v1/login", ORIGIN, unused)))) {
+            assertThat(ask(NOW, login.cookie, login.key)).startsWith("HTTP/1.1 200 ");
+        }
+
+        for (int links = 3; links <= AdminTokens.MAX_WITH_ONE_NAME; links++) {
+            logIn();
+        }
+        assertThat(ask(NOW, first.cookie, first.key)).startsWith("HTTP/1.1 401 ");
+        assertThat(ask(NOW, third.cookie, third.key)).startsWith("HTTP/1.1 200 ");
     }
 
     @Test

@@ -339,11 +339,12 @@ final class EnsembleTokensTest {
     void oneLoginReachesAllServersUntilItsTokenEnds() throws IOException {
         startAll(3);
         Http first = logIn(1);
-        assertThat(List.of(statusAt(first, 2), statusAt(first, 3))).containsOnly(200);
+        Http colleague = logIn(1);
+        assertThat(List.of(statusAt(first, 2), statusAt(first, 3), statusAt(colleague, 2))).containsOnly(200);
         assertThat(ok(at(2, "token status"))).containsPattern("ann@console +admin +ensemble +valid until");
         assertThat(doctor(" --auth-file " + folder.resolve("super"))).doesNotContain("different-tokens");
         ok(at(3, "token revoke ann@console"));
-        assertThat(statusAt(first, 1)).isEqualTo(401);
+        assertThat(List.of(statusAt(first, 1), statusAt(colleague, 1))).containsOnly(401);
 
         Http second = logIn(1);
         ok(inFile(1, "token delete ann@console"));

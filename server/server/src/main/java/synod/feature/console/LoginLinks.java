@@ -33,7 +33,7 @@ public final class LoginLinks {
     }
 
     /**
-     * Creates a token and a link for it. An older token with this name ends.
+     * Creates a token and a link for it. Earlier links and logins with this name stay valid.
      *
      * @param console the address of the console, without a slash at the end
      * @throws IllegalArgumentException if the name is not allowed for a token
@@ -41,7 +41,7 @@ public final class LoginLinks {
      */
     public String create(String console, String name, AdminRole role, Instant now) throws IOException {
         TokenFile tokens = new TokenFile(tokenFile);
-        AdminTokens.Created created = tokens.read().with(name, role);
+        AdminTokens.Created created = tokens.read().withLogin(name, role);
         String token = created.secret();
         String code = token.substring(0, token.length() / 2);
         deleteExpired(now);

@@ -31,9 +31,6 @@ import synod.service.tokens.state.TokenTable;
 final class TokenRoutes {
     private static final Logger log = LoggerFactory.getLogger("admin");
 
-    /** A command must fit into any batch. Only a file that was edited by hand has a name twice. */
-    private static final int MAX_WITH_ONE_NAME = 8;
-
     private final FeatureContext context;
     private final NodeView node;
     private final Background background;
@@ -158,8 +155,8 @@ final class TokenRoutes {
                     .filter(entry -> entry.name().equals(name))
                     .map(AdminTokens.Entry::stored)
                     .toList();
-            if (inFile.size() > MAX_WITH_ONE_NAME) {
-                throw new IllegalArgumentException("the token file of this server has more than " + MAX_WITH_ONE_NAME
+            if (inFile.size() > AdminTokens.MAX_WITH_ONE_NAME) {
+                throw new IllegalArgumentException("the token file of this server has more than " + AdminTokens.MAX_WITH_ONE_NAME
                         + " lines for " + name + ": remove them with synod token delete");
             }
             submit(

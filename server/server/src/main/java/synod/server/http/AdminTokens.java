@@ -26,6 +26,9 @@ public final class AdminTokens {
     /** The end of the names of the tokens in login links. It keeps a link from replacing the token of a script. */
     public static final String LOGIN_SUFFIX = "@console";
 
+    /** The most lines of a file with one name. They are revoked with one command, which must fit into any batch. */
+    public static final int MAX_WITH_ONE_NAME = 8;
+
     private static final String BEARER = "bearer ";
     private static final String REVOKED = "#revoked ";
     private static final int BYTES = 32;
@@ -164,6 +167,21 @@ public final class AdminTokens {
             more.add(new Entry(name, role, salted, hash(salted, token)));
         }
         return new Created(token, new AdminTokens(more, revoked, List.of()));
+    }
+
+    /**
+     * Creates the token of a login link. Several people can run {@code synod login} as one user, so the older tokens with this name stay,
+     * except for those beyond {@link #MAX_WITH_ONE_NAME}.
+     *
+     * @throws IllegalArgumentException if the name is not valid
+     */
+    public Created withLogin(String name, AdminRole role) {
+        Created created = with(name, role);
+        List<Entry> older =
+                entries.stream().filter(entry -> entry.name.equals(name)).toList();
+        List<Entry> all = new ArrayList<>(created.all.entries);
+        all.addAll(all.size() - 1, older.subList(Math.max(0, older.size() + 1 - MAX_WITH_ONE_NAME), older.size()));
+        return new Created(created.secret, new AdminTokens(all, revoked, List.of()));
     }
 
     /** @throws IllegalArgumentException if the token is too short to be a good random one. The message does not contain it */
