@@ -185,6 +185,10 @@ public final class UndoVerb implements Callable<Integer> {
 
     private void explain(JsonPart plan) {
         listAuthors(plan);
+        for (JsonPart action : plan.at("partialActions").list()) {
+            context.warn("this covers only " + HumanText.count(action.number("selected")) + " of the "
+                    + HumanText.count(action.number("count")) + " changes of one action. To undo all of it, run synod undo " + quoted(HumanText.inline(action.shown("within"))) + " --change " + range(action));
+        }
         for (String parent : plan.at("changedAcls").texts()) {
             context.warn("znodes come back below " + HumanText.inline(parent)
                     + ", whose ACL has changed and may no longer protect them. Check it with synod acl");
@@ -232,9 +236,12 @@ public final class UndoVerb implements Callable<Integer> {
             return Consent.howToApply(PlanText.counts(plan) + without, pinnedOptions(plan));
         }
         long skipped = plan.number("totalSkipped");
-        if (conflicts == 0 && skipped > 0) {
+        boolean isPart = skipped > 0 || !plan.at("partialActions").list().isEmpty();
+        if (conflicts == 0 && isPart) {
             return "synod: the selected changes in " + range(plan) + " are undone" + PlanText.counts(plan) + "; "
-                    + HumanText.count(skipped, "other change stays", "other changes stay");
+                    + (skipped > 0
+                            ? HumanText.count(skipped, "other change stays", "other changes stay")
+                            : "they are only a part of an action");
         }
         return "synod: " + range(plan) + (conflicts == 0 ? " is undone" : " is partly undone") + PlanText.counts(plan)
                 + stay;

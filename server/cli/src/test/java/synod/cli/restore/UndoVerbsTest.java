@@ -154,6 +154,41 @@ final class UndoVerbsTest {
     }
 
     @Test
+    void partOfAnActionNamesTheWhole() throws Exception {
+        Server server = alone("alone", "");
+        Client client = context(server, SUPER).client();
+        List<String> paths = List.of("/prod", "/prod/a", "/prod/a/x", "/prod/b");
+        create(client, "/log", "");
+        for (String path : paths) {
+            create(client, path, "");
+        }
+        long first = send(client, Call.set("/prod", null, -1)).mzxid() + 1;
+        send(client, Call.delete("/prod/b", -1));
+        // Other work of the same session does not end the action.
+        send(client, Call.set("/log", null, -1));
+        for (String path : paths.subList(0, 3).reversed()) {
+            send(client, Call.delete(path, -1));
+        }
+        String range = JsonText.hex(first) + ".." + JsonText.hex(first + 4);
+        String offer = " of the 4 changes of one action. To undo all of it, run synod undo /prod --change " + range;
+
+        assertThat(run(server, SUPER, UndoVerb::new, "/prod/a --change " + JsonText.hex(first + 2)))
+                .contains("only 2" + offer);
+        assertThat(run(server, SUPER, UndoVerb::new, "/prod/b --session " + JsonText.hex(client.sessionId()) + " --op delete"))
+                .contains("only 1" + offer);
+        assertThat(run(server, SUPER, RestoreVerb::new, "/prod --before " + JsonText.hex(first + 3)))
+                .contains("this zxid is inside an action", "use --before " + JsonText.hex(first));
+        assertThat(run(server, SUPER, RestoreVerb::new, "/prod --before " + JsonText.hex(first)))
+                .doesNotContain("inside an action");
+        assertThat(run(server, SUPER, UndoVerb::new, "/prod --apply --change " + JsonText.hex(first + 4)))
+                .contains("only 1" + offer, "they are only a part of an action");
+        assertThat(run(server, SUPER, UndoVerb::new, "/prod --apply --change " + range))
+                .contains(range + " is undone")
+                .doesNotContain("one action");
+        assertThat(send(client, Call.exists("/prod/a/x", false))).isNotNull();
+    }
+
+    @Test
     void commandsUseTheHistoryOfAnotherMember() throws Exception {
         Server first = ensemble();
         Client client = context(first, SUPER).client();

@@ -118,9 +118,7 @@ final class RestoreRoute {
                     history.files().scratch(),
                     maxFrameBytes)) {
                 answer.with("zxid", JsonObject.hex(target.zxid())).with("seen", JsonObject.hex(view.zxid()));
-                if (!moment.isZxid) {
-                    answer.with("splits", json(rewind.actionAt(moment.value, moment.isGiven)));
-                }
+                answer.with("splits", json(rewind.actionAt(moment.value, moment.isGiven && !moment.isZxid)));
                 RestoreSummary summary = rewind.plan(limit);
                 run.checkMemory(summary, answer);
                 RestoreRuns.describe(summary, answer.with("deletesRoot", rewind.deletesRoot()), "totalKept", "kept");

@@ -7,11 +7,13 @@ import synod.server.api.ApiCall;
 import synod.server.api.JsonObject;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminArguments;
+import synod.service.zookeeper.history.ChangeGroup;
 import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.restore.ChangeSelection;
 import synod.service.zookeeper.restore.RestoreSummary;
 import synod.service.zookeeper.restore.Revert;
 import synod.service.zookeeper.tree.TreeRows;
+import synod.tree.Paths;
 
 /**
  * Answers {@code /api/v1/undo/PATH}. {@code GET} lists the writes that take back an action or the changes of a session, and {@code POST}
@@ -27,6 +29,7 @@ record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
             SelectedAuthors authors = new SelectedAuthors();
             ChangeSelection selection = new ChangeSelection(query, view, authors);
             authors.addTo(answer);
+            answer.with("partialActions", selection.partialActions(view).stream().map(UndoRoute::json).toList());
             try (Revert revert =
                     new Revert(selection, view, run, history.files().scratch(), settings)) {
                 RestoreSummary summary = revert.plan();
@@ -49,6 +52,14 @@ record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
                 return failure;
             }
         });
+    }
+
+    private static JsonObject json(ChangeGroup action) {
+        return JsonObject.of("first", JsonObject.hex(action.first().zxid()))
+                .with("last", JsonObject.hex(action.lastZxid()))
+                .with("within", Paths.text(action.within()))
+                .with("count", action.count())
+                .with("selected", action.marked());
     }
 
     private static ChangeSelection.Query query(ApiCall call) {

@@ -34,6 +34,9 @@ public final class ChangeGroup {
 
     int multiSize;
 
+    /** See {@link ChangeGrouping#add(ZnodeChange, boolean, boolean)}. */
+    int marked;
+
     /** The znode after the first change. */
     ZnodeChange.@Nullable Image after;
 
@@ -105,6 +108,7 @@ public final class ChangeGroup {
         first = earlier.first;
         firstLength = earlier.firstLength;
         count += earlier.count;
+        marked += earlier.marked;
     }
 
     private void addPathsTo(BitSet filter) {
@@ -168,6 +172,11 @@ public final class ChangeGroup {
 
     public int count() {
         return count;
+    }
+
+    /** Returns the number of changes that were added with a mark. */
+    public int marked() {
+        return marked;
     }
 
     public long lastZxid() {

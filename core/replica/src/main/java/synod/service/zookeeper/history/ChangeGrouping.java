@@ -30,6 +30,11 @@ public final class ChangeGrouping {
 
     /** Takes every change of a scan. Those that are not wanted can end a group, but join none. */
     public void add(ZnodeChange change, boolean isWanted) {
+        add(change, isWanted, false);
+    }
+
+    /** @param isMarked true to count a client's change in {@link ChangeGroup#marked} */
+    public void add(ZnodeChange change, boolean isWanted, boolean isMarked) {
         for (Iterator<ChangeGroup> groups = open.values().iterator(); groups.hasNext(); ) {
             ChangeGroup group = groups.next();
             if (group.isOverAt(change.timeMillis()) || group.isCrossedBy(change)) {
@@ -51,6 +56,9 @@ public final class ChangeGrouping {
             request = ChangeGroup.of(change);
         } else if (isWanted && request != null) {
             request.extend(ChangeGroup.of(change));
+        }
+        if (isWanted && isMarked && request != null) {
+            request.marked++;
         }
         if (change.part() == 0) {
             endRequest();

@@ -1,6 +1,7 @@
 package synod.service.zookeeper.restore;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ import synod.tree.Paths;
 public final class ChangeSelection {
     private static final int FILTER_BITS = 1 << 23;
     private static final int LISTED_SKIPPED = 10;
+    private static final int LISTED_ACTIONS = 10;
 
     /**
      * The changes that a person has named. It needs a first zxid, a session or {@code by}.
@@ -44,9 +46,11 @@ public final class ChangeSelection {
             @Nullable Predicate<ZnodeChange.Author> by,
             boolean splitsMultis) {
         boolean matches(ZnodeChange change) {
-            return Paths.contains(root, change.path())
-                    && (op == null || change.op() == op)
-                    && isOfClient(change)
+            return Paths.contains(root, change.path()) && (op == null || change.op() == op) && hasAuthorOf(change);
+        }
+
+        boolean hasAuthorOf(ZnodeChange change) {
+            return isOfClient(change)
                     && (session == 0 || change.author().session() == session)
                     && (by == null || by.test(change.author()));
         }
@@ -190,7 +194,42 @@ public final class ChangeSelection {
     }
 
     private boolean isOwn(ZnodeChange change) {
-        return query.matches(change) && (author == null || author.equals(ChangeGroup.authorOf(change)));
+        return query.matches(change) && hasOwnAuthor(change);
+    }
+
+    private boolean hasOwnAuthor(ZnodeChange change) {
+        return author == null || author.equals(ChangeGroup.authorOf(change));
+    }
+
+    /**
+     * Returns the newest actions of which only a part is selected, because the path, the range or a filter cuts them. Their {@link
+     * ChangeGroup#marked} changes are the selected ones.
+     */
+    public List<ChangeGroup> partialActions(HistoryView history) {
+        List<ChangeGroup> partial = new ArrayList<>();
+        ChangeGrouping grouping = new ChangeGrouping(group -> {
+            if (group.marked() > 0 && group.marked() < group.count() && partial.size() < LISTED_ACTIONS) {
+                partial.add(group);
+            }
+        });
+        Bytes top = topLevelOf(query.root);
+        history.scan(change -> {
+            boolean isSelected = contains(change);
+            // Only a multi or a restore spans top-level znodes. The author's other work there must not end an action.
+            boolean isNear = Paths.contains(top, change.path()) || change.author().isRestore();
+            grouping.add(change, isSelected || (isNear && query.hasAuthorOf(change) && hasOwnAuthor(change)), isSelected);
+            return change.zxid() >= firstZxid || grouping.hasOpen(group -> group.marked() > 0);
+        });
+        grouping.finish();
+        return partial;
+    }
+
+    private static Bytes topLevelOf(Bytes path) {
+        Bytes top = path;
+        while (top.length() > 1 && Paths.parent(top).length() > 1) {
+            top = Paths.parent(top);
+        }
+        return top;
     }
 
     /** A scan can find that the history has lost changes, so call this after it. */

@@ -241,10 +241,10 @@ public final class Rewind implements AutoCloseable {
     }
 
     /**
-     * Returns the action of one author that a time cuts in two, or that ends exactly then; null if there is none. The history prints
+     * Returns the action of one author that the target cuts in two, or that ends exactly at a time; null if there is none. The history prints
      * the time of the first change, so the caller probably wants to undo the whole action.
      *
-     * @param mayBePrinted false if the caller has not named this time itself
+     * @param mayBePrinted false if the caller has not named this time itself; it is then ignored
      */
     public @Nullable ChangeGroup actionAt(long millis, boolean mayBePrinted) {
         @Nullable ZnodeChange[] firstUndone = {null};
@@ -269,7 +269,9 @@ public final class Rewind implements AutoCloseable {
                                     && new ChangeGroup(later).takes(change)))) {
                 found[0] = new ChangeGroup(change.withoutData());
             }
-            return millis - change.timeMillis() <= ChangeGroup.PAUSE_MILLIS;
+            return found[0] != null
+                    || (mayBePrinted && change.timeMillis() >= millis)
+                    || (later != null && later.timeMillis() - change.timeMillis() <= ChangeGroup.PAUSE_MILLIS);
         });
         return found[0];
     }
