@@ -156,7 +156,8 @@ final class ChrootTest {
             assertThat(run.text()).as(words.toString()).contains("not only the chroot /shop");
             assertThat(run.code()).as(words.toString()).isNotZero();
         });
-        assertThat(run("locks", "--json").text()).contains("not only the chroot /shop");
+        assertThat(run("locks", "--graph").text()).contains("not only the chroot /shop");
+        assertThat(run("locks", "--json").text()).contains("the locks of the lock service are not shown");
         assertThat(run("member list", "").text()).doesNotContain("chroot");
         assertThat(run("sessions", "--help").code()).isZero();
     }

@@ -3,6 +3,7 @@ package synod.feature;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,8 @@ public final class Overview {
         AWAITS_MIRRORS,
         /** The presence of a lock port. */
         HAS_LOCKS,
+        /** The number of the lock service's sessions. */
+        LOCK_SESSIONS,
         /** The state of a move from Apache ZooKeeper. */
         MIGRATION,
         /** The reason why clients cannot write at this server: its id, a space and a sentence, and then a line {@code remedy=}. */
@@ -35,6 +38,18 @@ public final class Overview {
     private volatile Function<ApiCaller, List<Symptom>> symptoms = caller -> List.of();
 
     private volatile List<FiringAlert> alerts = List.of();
+
+    private volatile Consumer<String> revocations = session -> {};
+
+    /** Sets the receiver of {@link #reportRevocation}. */
+    public void onRevocation(Consumer<String> receiver) {
+        revocations = receiver;
+    }
+
+    /** Reports that an admin has ended a session through this server. The text names it, such as {@code session 0x1f}. */
+    public void reportRevocation(String session) {
+        revocations.accept(session);
+    }
 
     /** Replaces the alerts. Any thread may call it. */
     public void setAlerts(List<FiringAlert> firing) {

@@ -53,7 +53,7 @@ final class OverviewApiTest extends ApiTestCase {
                 .doesNotContain("hunter2", "InIHSb7y");
         assertThat(ok(server, viewer, "GET locks").body()).contains("\"locks\":[]");
         for (String route :
-                List.of("now", "events", "settings", "top", "sessions", "locks", "guards", "backups", "history/")) {
+                List.of("now", "events", "settings", "top", "sessions", "lock-sessions", "locks", "guards", "backups", "history/")) {
             assertThat(ask(server, "Accept: */*", "GET " + route).status()).isEqualTo(401);
         }
     }

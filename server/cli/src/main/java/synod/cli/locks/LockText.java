@@ -117,6 +117,7 @@ final class LockText {
                 .map(lock -> {
                     Map<String, @Nullable Object> object = new LinkedHashMap<>();
                     object.put("path", lock.path());
+                    object.put("service", "locks");
                     object.put("generation", lock.generation());
                     object.put("holders", uses(list, lock.holders()));
                     object.put("queue", uses(list, lock.queue()));

@@ -36,13 +36,13 @@ import synod.tree.Paths;
         footer = {
             "",
             "Lists lock service locks, and the lock and election recipes of Curator, kazoo,",
-            "ZooKeeper and Hadoop. Recipes need a token, and --json and --graph omit them",
-            "unless you add --recipes. The command also reports deadlocks. To release a",
-            "stuck client's locks, see synod expire. With a chroot, it lists only the",
-            "recipes below it, because the lock service has none.",
+            "ZooKeeper and Hadoop. Recipes need a token, and --graph omits them. The command",
+            "also reports deadlocks. To release a stuck client's locks, see synod expire.",
+            "With a chroot, it lists only the recipes below it, because the lock service has",
+            "none.",
             "",
             "Exit codes: 0 success, 1 authentication failed or recipes are missing from the",
-            "list, 2 invalid command line, 3 no answer from the lock service.",
+            "table, 2 invalid command line, 3 no answer from the lock service.",
             "",
             "Examples:",
             "  synod locks",
@@ -91,8 +91,7 @@ public final class LocksVerb implements Callable<Integer> {
                 printRecipes(recipeRoot, out);
             } else if (isGraph) {
                 out.print(WaitForGraph.of(serviceLocks()).dot());
-            } else if (isJson) {
-                LockText.json(serviceLocks()).forEach(out::println);
+                warn("the graph has only the lock service, and not the locks of Curator and kazoo");
             } else if (!servers.chroot().isEmpty()) {
                 printRecipes("/", out);
                 warn("the locks of the lock service are not shown, because they are outside the chroot");
@@ -150,26 +149,37 @@ public final class LocksVerb implements Callable<Integer> {
         } catch (LockServers.NoLockPortException e) {
             noPort = e;
         }
-        List<String> tables = new ArrayList<>();
-        if (list != null && !list.locks().isEmpty()) {
-            tables.add(LockText.table(list, System.currentTimeMillis())
-                    + WaitForGraph.of(list).deadlockText());
-        }
-        String none = "No lock is in use.\n";
+        RecipeLocks found = null;
         try {
-            RecipeLocks found = recipes("/");
-            if (!found.recipes().isEmpty()) {
-                tables.add(found.table(System.currentTimeMillis()));
-            }
+            found = recipes("/");
         } catch (AdminException e) {
             warn("the locks of Curator and kazoo are not shown: " + e.getMessage());
             if (noPort != null) {
                 throw noPort;
             }
-            isCut = true;
-            none = "No lock is in use at the lock service.\n";
+            // A script that uses only the lock service needs no token.
+            isCut = !isJson;
         }
-        out.print(tables.isEmpty() ? none : String.join("\n", tables));
+        if (isJson) {
+            (list == null ? List.<String>of() : LockText.json(list)).forEach(out::println);
+            (found == null ? List.<String>of() : found.json()).forEach(out::println);
+        } else {
+            out.print(tables(list, found));
+        }
+    }
+
+    /** @param found null if the recipes are unknown */
+    private static String tables(@Nullable LockList list, @Nullable RecipeLocks found) {
+        List<String> tables = new ArrayList<>();
+        if (list != null && !list.locks().isEmpty()) {
+            tables.add(LockText.table(list, System.currentTimeMillis())
+                    + WaitForGraph.of(list).deadlockText());
+        }
+        if (found != null && !found.recipes().isEmpty()) {
+            tables.add(found.table(System.currentTimeMillis()));
+        }
+        String none = found == null ? "No lock is in use at the lock service.\n" : "No lock is in use.\n";
+        return tables.isEmpty() ? none : String.join("\n", tables);
     }
 
     private void warn(@Nullable String message) {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
@@ -99,15 +100,23 @@ record RecipeLocks(List<JsonPart> recipes, Map<String, String> addresses, boolea
         return place > 0 ? "waits, " + place : recipe.is("kind", "election") ? "leads" : "held";
     }
 
-    /** Returns one JSON object per lock. */
+    /** Returns one JSON object per lock. It also has the fields of the lock service's locks, so that one filter reads both kinds. */
     List<String> json() {
-        return recipes.stream()
-                .map(recipe -> Json.compact(with(recipe, "contenders", contendersOf(recipe))))
-                .toList();
+        return recipes.stream().map(this::json).toList();
     }
 
-    private List<Map<String, @Nullable Object>> contendersOf(JsonPart recipe) {
+    private String json(JsonPart recipe) {
+        Map<String, @Nullable Object> object = with(recipe, "contenders", contendersOf(recipe, each -> true));
+        object.put("service", "zookeeper");
+        object.put("generation", null);
+        object.put("holders", contendersOf(recipe, each -> each.is("state", "holds")));
+        object.put("queue", contendersOf(recipe, each -> each.is("state", "waits")));
+        return Json.compact(object);
+    }
+
+    private List<Map<String, @Nullable Object>> contendersOf(JsonPart recipe, Predicate<JsonPart> isWanted) {
         return recipe.at("contenders").list().stream()
+                .filter(isWanted)
                 .map(each -> with(each, "address", addresses.get(each.shown("session"))))
                 .toList();
     }

@@ -100,6 +100,7 @@ public final class ExpireVerb implements Callable<Integer> {
         JsonObject result = JsonObject.of("session", id)
                 .with("service", session.shown("service"))
                 .with("timeoutMillis", session.number("timeoutMillis"))
+                .with("lockDelayMillis", session.numberOrNull("lockDelayMillis"))
                 .with("paths", paths)
                 .with("totalPaths", session.numberOrNull("numPaths"));
         if (!consent.ask(out)) {
@@ -114,6 +115,7 @@ public final class ExpireVerb implements Callable<Integer> {
         out.flush();
         awaitEnd(client, 3 * session.number("timeoutMillis") + SPARE_MILLIS);
         json.print(result.with("ended", true), "Session " + id + " has ended.");
+        printLockDelay(session, out);
     }
 
     /** A session does not tell its chroot. Only its ephemeral znodes can show that it belongs to the user's application. */
@@ -135,6 +137,7 @@ public final class ExpireVerb implements Callable<Integer> {
         String label = session.has("label") ? " (" + HumanText.inline(session.shown("label")) + ")" : "";
         out.println("Session " + id + label + " ends after its " + (isOfLocks ? "lease" : "timeout") + " of "
                 + HumanText.duration(session.number("timeoutMillis")) + ".");
+        printLockDelay(session, out);
         long count = session.number("numPaths");
         if (session.has("numPaths")) {
             out.println((isOfLocks ? "Locks that it holds or wants: " : "Ephemeral znodes that are then deleted: ")
@@ -145,6 +148,13 @@ public final class ExpireVerb implements Callable<Integer> {
             out.println("  and " + (count - paths.size()) + " more");
         }
         out.println("This does not stop the client's process. If it still works, stop it first.");
+    }
+
+    private static void printLockDelay(JsonPart session, PrintWriter out) {
+        long millis = session.at("lockDelayMillis").number(0);
+        if (millis > 0) {
+            out.println("Its locks are free only after a further lock delay of up to " + HumanText.duration(millis) + ".");
+        }
     }
 
     private void awaitEnd(AdminClient client, long millis) throws InterruptedException {

@@ -48,7 +48,15 @@ public final class SessionVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return id == null ? printOwn() : printOther(parse(id));
+        if (id == null) {
+            return printOwn();
+        }
+        // The id of a ZooKeeper session contains a time, so it is longer.
+        if (id.matches("[0-9]{1,9}")) {
+            context.warn("this covers only ZooKeeper sessions, and reads " + id + " as 0x" + id
+                    + ". For the lock service, run synod sessions or synod sessions --ended");
+        }
+        return printOther(parse(id));
     }
 
     private int printOwn() throws InterruptedException {

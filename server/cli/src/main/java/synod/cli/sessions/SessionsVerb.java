@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,6 +36,7 @@ import synod.server.json.Json;
             "",
             "One server queries the other members, as in synod top. It needs a viewer token.",
             "SILENT is the time since the last reply. For details, see synod session ID.",
+            "The sessions of the lock service follow in a second table.",
             "",
             "Exit codes: 0 success, 1 the server refused, a member is missing, or the",
             "default limit has cut the list, 2 invalid command line, 3 no answer from the",
@@ -49,6 +51,10 @@ public final class SessionsVerb implements Callable<Integer> {
     private static final int PAGE_ROWS = 1_000;
     private static final int MAX_LIMIT = 100_000;
     private static final String STALL = "expired; ";
+
+    /** The fields that only one kind of session has. They are null for the other, so that one filter reads both kinds. */
+    private static final List<String> OF_ONE_SERVICE = List.of(
+            "port", "connectedMillis", "silentMillis", "outstanding", "ephemerals", "watches", "label", "state", "locks");
 
     // Picocli sets it before call() is called.
     @Spec
@@ -73,7 +79,8 @@ public final class SessionsVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object per session.")
     private boolean isJson;
 
-    private record Row(String server, JsonPart session) {}
+    /** @param server null for the lock service, whose sessions belong to no server */
+    private record Row(@Nullable String server, JsonPart session) {}
 
     @Override
     public Integer call() throws InterruptedException {
@@ -99,10 +106,7 @@ public final class SessionsVerb implements Callable<Integer> {
         int code = 0;
         for (String member : members) {
             try {
-                // Whoever sets a limit, or asks for recently ended sessions, expects a part.
-                if (!fetch(client, member, member.equals(own), rows)
-                        && !isEnded
-                        && !spec.commandLine().getParseResult().hasMatchedOption("--limit")) {
+                if (!fetch(client, member, member.equals(own), rows) && !expectsPart()) {
                     code = AdminException.FAILED;
                 }
             } catch (AdminException e) {
@@ -110,22 +114,50 @@ public final class SessionsVerb implements Callable<Integer> {
                 code = AdminException.FAILED;
             }
         }
-        print(isEnded ? endedOnce(rows, members.size()) : rows);
-        return code;
+        List<Row> ofLocks = new ArrayList<>();
+        boolean isComplete = fetchOfLocks(client, now.at("server"), ofLocks);
+        print(isEnded ? endedOnce(rows, members.size()) : rows, ofLocks);
+        return isComplete ? code : AdminException.FAILED;
     }
 
-    /** Returns false if the server has more sessions than the limit. */
-    private boolean fetch(AdminClient client, String member, boolean isOwn, List<Row> rows)
+    private boolean expectsPart() {
+        return isEnded || spec.commandLine().getParseResult().hasMatchedOption("--limit");
+    }
+
+    /** Returns false if the list is incomplete, although the server can list these sessions. */
+    private boolean fetchOfLocks(AdminClient client, JsonPart state, List<Row> rows) throws InterruptedException {
+        if (!state.has("lockSessions")) {
+            if (state.flag("hasLocks")) {
+                warn("the sessions of the lock service are missing, because this server cannot list them: see synod locks");
+            }
+            return true;
+        }
+        try {
+            return fetch(client, null, true, rows) || expectsPart();
+        } catch (AdminException e) {
+            warn("the sessions of the lock service are missing: " + e.getMessage());
+            // A caller without a required login is refused even if nobody uses the lock service.
+            return !state.flag("hasLocks") && state.number("lockSessions") == 0;
+        }
+    }
+
+    /**
+     * Returns false if there are more sessions than the limit.
+     *
+     * @param member null for the lock service
+     */
+    private boolean fetch(AdminClient client, @Nullable String member, boolean isOwn, List<Row> rows)
             throws InterruptedException {
+        // Only one server knows the address of an ended session, so the filter must follow the merge.
+        boolean filtersLater = isEnded && member != null && !filter.isEmpty();
         Map<String, String> arguments =
-                new HashMap<>(Map.of("ended", Boolean.toString(isEnded), "match", isEnded ? "" : filter));
-        if (!isOwn) {
+                new HashMap<>(Map.of("ended", Boolean.toString(isEnded), "match", filtersLater ? "" : filter));
+        if (member != null && !isOwn) {
             arguments.put("member", member);
         }
-        // Only one server knows the address of an ended session, so the filter must follow the merge.
-        for (int left = isEnded && !filter.isEmpty() ? PAGE_ROWS : limit; ; ) {
+        for (int left = filtersLater ? PAGE_ROWS : limit; ; ) {
             arguments.put("limit", Integer.toString(Math.min(left, PAGE_ROWS)));
-            JsonPart page = client.api("sessions", arguments);
+            JsonPart page = client.api(member == null ? "lock-sessions" : "sessions", arguments);
             List<JsonPart> sessions = page.at("sessions").list();
             sessions.forEach(session -> rows.add(new Row(member, session)));
             left -= sessions.size();
@@ -133,7 +165,7 @@ public final class SessionsVerb implements Callable<Integer> {
                 return true;
             }
             if (left <= 0 || sessions.isEmpty()) {
-                warn("server " + member + " has " + page.shown("total") + " sessions: raise --limit, or use --filter");
+                warn((member == null ? "the lock service" : "server " + member) + " has " + page.shown("total") + " sessions: raise --limit, or use --filter");
                 return false;
             }
             arguments.put("after", page.shown("next"));
@@ -180,22 +212,35 @@ public final class SessionsVerb implements Callable<Integer> {
         return new Row(home.server, new JsonPart(fields));
     }
 
-    private void print(List<Row> rows) {
+    private void print(List<Row> rows, List<Row> ofLocks) {
         PrintWriter out = spec.commandLine().getOut();
         if (isJson) {
-            rows.forEach(row -> out.println(json(row)));
+            Stream.concat(rows.stream(), ofLocks.stream()).forEach(row -> out.println(json(row)));
             return;
         }
         Table table = isEnded
                 ? new Table("SESSION", "ENDED", "CLIENT", "REASON")
                 : new Table("SESSION", "SERVER", "CLIENT", "TIMEOUT", "SILENT", "EPHEMERALS", "WATCHES", "IDENTITY");
         rows.forEach(row -> table.add(cells(row).stream().map(HumanText::inline).toList()));
-        (rows.isEmpty() ? List.of("No sessions.") : table.lines()).forEach(out::println);
+        Table locks = isEnded
+                ? new Table("LOCK SESSION", "ENDED", "CLIENT", "REASON", "LABEL")
+                : new Table("LOCK SESSION", "STATE", "CLIENT", "LEASE", "LOCKS", "IDENTITY", "LABEL");
+        ofLocks.forEach(row -> locks.add(lockCells(row).stream().map(HumanText::inline).toList()));
+        List<String> lines = new ArrayList<>(rows.isEmpty() ? List.of() : table.lines());
+        if (!ofLocks.isEmpty()) {
+            lines.addAll(rows.isEmpty() ? List.of() : List.of(""));
+            lines.addAll(locks.lines());
+        }
+        (lines.isEmpty() ? List.of("No sessions.") : lines).forEach(out::println);
     }
 
-    private static String json(Row row) {
+    private String json(Row row) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
-        object.put("server", Long.valueOf(row.server));
+        object.put("server", row.server == null ? null : Long.valueOf(row.server));
+        object.put("service", row.server == null ? "locks" : "zookeeper");
+        if (!isEnded) {
+            OF_ONE_SERVICE.forEach(name -> object.put(name, null));
+        }
         row.session
                 .names()
                 .forEach(name -> object.put(name, row.session.at(name).value()));
@@ -213,13 +258,28 @@ public final class SessionsVerb implements Callable<Integer> {
         }
         return List.of(
                 session.shown("id"),
-                row.server,
+                String.valueOf(row.server),
                 new HostPort(session.shown("address"), (int) session.number("port")).toString(),
                 HumanText.duration(session.number("timeoutMillis")),
                 session.has("silentMillis") ? HumanText.duration(session.number("silentMillis")) : "-",
                 session.shown("ephemerals"),
                 session.shown("watches"),
                 session.shown("identity"));
+    }
+
+    private List<String> lockCells(Row row) {
+        JsonPart session = row.session;
+        if (isEnded) {
+            return Stream.concat(cells(row).stream(), Stream.of(session.shown("label"))).toList();
+        }
+        return List.of(
+                session.shown("id"),
+                session.shown("state"),
+                session.shown("address"),
+                HumanText.duration(session.number("timeoutMillis")),
+                session.shown("locks"),
+                session.shown("identity"),
+                session.shown("label"));
     }
 
     private void warn(String message) {

@@ -162,11 +162,13 @@ final class HttpApiPageTest {
         try (LockClient client = LockClient.connect(LockClientSettings.of("127.0.0.1:" + server.lockPort));
                 HeldLock held = client.acquire("job")) {
             fields.add("`GET /api/v1/locks`", ok("GET locks"));
+            fields.add("`GET /api/v1/lock-sessions`", ok("GET lock-sessions"));
             String holder = "revocation/"
                     + client.locks().locks().get(0).holders().get(0).session();
             fields.add("`GET /api/v1/revocation/ID`", ok("GET " + holder));
             fields.add("`POST /api/v1/revocation/ID`", ok("POST " + holder));
         }
+        fields.add("`GET /api/v1/lock-sessions?ended=true`", withRows("GET lock-sessions?ended=true", "sessions"));
         server.json("guard add /guarded --lock job");
         fields.add("`GET /api/v1/guards`", ok("GET guards"));
         Map<String, @Nullable Object> backups = withRows("GET backups", "backups");

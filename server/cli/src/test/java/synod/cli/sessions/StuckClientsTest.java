@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.CommandRun;
 import synod.cli.LocalServers;
 import synod.cli.Main;
 import synod.cli.Verbs;
@@ -36,6 +37,7 @@ import synod.client.Transport;
 import synod.client.lock.HeldLock;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
+import synod.client.lock.LockOptions;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
@@ -181,7 +183,10 @@ final class StuckClientsTest {
                 HeldLock lock = stuck.acquire("job")) {
             Outcome withoutToken = run("locks");
             assertThat(withoutToken.code).isEqualTo(1);
-            assertThat(run("locks --json").code).isZero();
+            Outcome json = run("locks --json");
+            assertThat(json.code).isZero();
+            assertThat(json.err).contains("Curator and kazoo are not shown");
+            assertThat(run("locks --graph").err).contains("only the lock service");
             // A first attempt that has timed out can have used the session number 1.
             Matcher holder = Pattern.compile("session ([0-9]+) \\(report\\)").matcher(withoutToken.out);
             assertThat(holder.find()).as(withoutToken.out).isTrue();
@@ -190,8 +195,42 @@ final class StuckClientsTest {
 
             Outcome expired = run(AdminRole.ADMIN, "expire " + holder.group(1) + " --apply");
             assertThat(expired.out).contains("(report)", "  /job", "has ended");
+            assertThat(run(AdminRole.ADMIN, "sessions --ended").out)
+                    .containsPattern("(?m)^" + holder.group(1) + " .* 127.0.0.1 +an admin had asked for its end +report")
+                    .contains("closed by the client");
             assertThat(lock.isHeld()).isFalse();
             assertThat(run(AdminRole.VIEWER, "locks").out).isEqualTo("No lock is in use.\n");
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // The lock only has to stay held.
+    void listsOfSessionsAndLocksHaveBothKinds() throws Exception {
+        int port = Ports.free();
+        startAll(1, "synod.locks.address=127.0.0.1\nsynod.locks.port=" + port + "\n");
+        contend(connect(servers.address(1), LONG_MILLIS, new ArrayList<>()), "/report", "worker-1", AccessRule.OPEN);
+        LockClientSettings settings = LockClientSettings.of("127.0.0.1:" + port);
+        try (LockClient holder = LockClient.connect(settings.withLabel("nightly"));
+                LockClient idle = LockClient.connect(settings.withLabel("private"));
+                HeldLock lock = holder.acquire("job", LockOptions.EXCLUSIVE.withLockDelay(Duration.ofSeconds(40)), null).orElseThrow()) {
+            long id = holder.locks().locks().getFirst().holders().getFirst().session();
+            assertThat(await("the first state").until(() -> run(AdminRole.VIEWER, "sessions").out, text -> text.contains("LOCK SESSION")))
+                    .containsPattern("(?m)^0x\\w+ +1 +127.0.0.1:")
+                    .containsPattern("(?m)^" + id + " +open +127.0.0.1 +12 s +1 .* nightly")
+                    .doesNotContain("private");
+            assertThat(run(AdminRole.ADMIN, "sessions --json").out.lines())
+                    .allMatch(line -> line.contains("\"watches\":") && line.contains("\"locks\":"))
+                    .anyMatch(line -> line.contains("\"service\":\"zookeeper\""))
+                    .anyMatch(line -> line.contains("\"service\":\"locks\"") && line.contains("private"));
+            assertThat(run(AdminRole.VIEWER, "sessions --limit 1").err).contains("the lock service has");
+            assertThat(run(AdminRole.VIEWER, "sessions --filter 10.9.").out).isEqualTo("No sessions.\n");
+            assertThat(CommandRun.of(List.of("session", Long.toString(id), "--server", servers.address(1))).text()).contains("only ZooKeeper sessions");
+
+            assertThat(run(AdminRole.VIEWER, "locks --json").out.lines())
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("/job", "\"service\":\"locks\""),
+                            line -> assertThat(line).containsPattern("/report.*\"zookeeper\".*\"holders\":.*worker-1.*\"queue\":\\[]"));
+            assertThat(run(AdminRole.VIEWER, "expire --dry-run " + id).out).contains("lock delay of up to 40 s");
         }
     }
 

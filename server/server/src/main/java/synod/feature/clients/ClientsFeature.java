@@ -37,7 +37,7 @@ public final class ClientsFeature implements Feature {
         @Override
         public List<Route> routes(AdminPort port) {
             ApiCalls api = port.api();
-            EndSessionRoute end = new EndSessionRoute(context.node(), context.loop(), api.work());
+            EndSessionRoute end = new EndSessionRoute(context.node(), context.loop(), api.work(), context.overview());
             BalanceRoute balance = new BalanceRoute(context.node(), context.report(), api.work());
             return List.of(
                     Route.of(

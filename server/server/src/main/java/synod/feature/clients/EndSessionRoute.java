@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.feature.Overview;
 import synod.kernel.Bytes;
 import synod.replica.Capability;
 import synod.replica.Node;
@@ -16,6 +17,7 @@ import synod.server.api.JsonObject;
 import synod.server.api.SlicedWork;
 import synod.server.loop.NodeView;
 import synod.service.locks.master.LockService;
+import synod.service.locks.state.LockHold;
 import synod.service.locks.state.LockNode;
 import synod.service.locks.state.LockSession;
 import synod.service.locks.state.LockTable;
@@ -72,8 +74,10 @@ final class EndSessionRoute {
     private final NodeView view;
     private final ScheduledExecutorService loop;
     private final SlicedWork work;
+    private final Overview overview;
 
-    EndSessionRoute(NodeView view, ScheduledExecutorService loop, SlicedWork work) {
+    EndSessionRoute(NodeView view, ScheduledExecutorService loop, SlicedWork work, Overview overview) {
+        this.overview = overview;
         this.view = view;
         this.loop = loop;
         this.work = work;
@@ -99,11 +103,7 @@ final class EndSessionRoute {
         boolean wantsPaths = call.arguments().flag("paths", true);
         call.answer(
                 target.isOfLocks
-                        ? ofLocks(
-                                answer,
-                                locks(node),
-                                target.id,
-                                wantsPaths && call.caller().isSuper())
+                        ? ofLocks(answer, locks(node), target.id, wantsPaths ? call.caller() : null)
                         : ofZnodes(answer, node, target.id, wantsPaths ? call.caller() : null));
     }
 
@@ -113,16 +113,25 @@ final class EndSessionRoute {
                 .with("state", JsonObject.word(target.state(node)));
     }
 
-    private static JsonObject ofLocks(JsonObject answer, LockTable table, long id, boolean isDetailed) {
+    /** @param reader null to look at no locks */
+    private static JsonObject ofLocks(JsonObject answer, LockTable table, long id, @Nullable ApiCaller reader) {
         LockSession session = table.session(id);
-        List<LockNode> locked = isDetailed ? table.locked(id) : List.of();
-        return answer.with("timeoutMillis", session == null ? 0 : session.leaseMillis())
+        boolean isDetailed = reader != null && reader.isSuper();
+        List<LockNode> locked = reader == null ? List.of() : table.locked(id);
+        int delayMillis = locked.stream()
+                .flatMap(node -> node.lock().holds().stream())
+                .filter(hold -> hold.session() == id)
+                .mapToInt(LockHold::delayMillis)
+                .max()
+                .orElse(0);
+        return answer.with("timeoutMillis", session == null ? 0 : table.leaseMillis(session))
+                .with("lockDelayMillis", reader == null ? null : Integer.valueOf(delayMillis))
                 .with("label", session == null || !isDetailed ? null : Paths.text(session.label()))
                 .with("numPaths", isDetailed ? Integer.valueOf(locked.size()) : null)
                 .with(
                         "paths",
                         locked.stream()
-                                .limit(MAX_PATHS)
+                                .limit(isDetailed ? MAX_PATHS : 0)
                                 .map(lock -> Paths.text(lock.path()))
                                 .toList());
     }
@@ -140,6 +149,7 @@ final class EndSessionRoute {
                         .sorted()
                         .toList();
         return answer.with("timeoutMillis", Math.max(0, node.sessions().timeoutMillis(id)))
+                .with("lockDelayMillis", 0)
                 .with("label", null)
                 .with("numPaths", count)
                 .with("paths", paths);
@@ -176,6 +186,9 @@ final class EndSessionRoute {
         Node node = work.node();
         boolean isPossible = node.supports(Capability.SERVICES);
         if (isPossible && target.state(node) != State.OPEN) {
+            if (checks > 0) {
+                overview.reportRevocation("session " + target.text() + (target.isOfLocks ? " of the lock service" : ""));
+            }
             call.answer(json(target, node));
             return;
         }

@@ -38,6 +38,10 @@ final class ServerEvents {
                 "This server has started, with release " + Release.current().version() + ".");
     }
 
+    void onRevocation(String session) {
+        feed.add("session", EventFeed.Level.INFO, "An admin has ended " + session + ".");
+    }
+
     void onState(PublishedState state) {
         PublishedState last = before;
         long lateNanos =

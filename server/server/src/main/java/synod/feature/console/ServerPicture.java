@@ -19,6 +19,7 @@ import synod.kernel.PeerState;
 import synod.replica.Capability;
 import synod.replica.Status;
 import synod.server.api.ApiCaller;
+import synod.server.api.ApiCalls;
 import synod.server.api.JsonObject;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.Upkeep;
@@ -42,6 +43,7 @@ final class ServerPicture {
     private final Overview overview;
     private final Outage outage;
     private final Consumer<MetricsSink> metrics;
+    private final ApiCalls api;
     private final Alerts rules = new Alerts();
 
     private final String release = Release.current().version();
@@ -60,6 +62,8 @@ final class ServerPicture {
         this.metrics = port.metrics();
         this.feed = new EventFeed(port.thread(), startedMillis);
         this.events = new ServerEvents(feed, upkeep, node);
+        this.api = port.api();
+        overview.onRevocation(events::onRevocation);
     }
 
     EventFeed feed() {
@@ -130,6 +134,7 @@ final class ServerPicture {
                                 .map(NodeId::value)
                                 .toList())
                 .with("mayFail", state.mayFail())
+                .with("consoles", consoles(ids))
                 .with("ids", ids.isEmpty() ? List.of(node.self().value()) : ids);
         feed.publish(JsonObject.of("timeMillis", wallMillis)
                 .with("server", server(state).with("heapBytes", heapBytes))
@@ -143,6 +148,18 @@ final class ServerPicture {
                 .with("members", overview.valueOf(Overview.Fact.MEMBERS))
                 .with("storage", storage)
                 .with("current", point(state, wallMillis, heapBytes)));
+    }
+
+    /** A page keeps these addresses, so that it can lead to another server when this one fails. */
+    private List<JsonObject> consoles(List<Integer> ids) {
+        List<JsonObject> all = new ArrayList<>();
+        for (int id : ids) {
+            String url = id == node.self().value() ? null : api.knownUrlOf(id);
+            if (url != null) {
+                all.add(JsonObject.of("id", id).with("url", url));
+            }
+        }
+        return all;
     }
 
     private JsonObject point(PublishedState state, long wallMillis, long heapBytes) {
@@ -192,6 +209,7 @@ final class ServerPicture {
                 .with("dataLimitBytes", state.figures().get("synod_memory_data_limit_bytes"))
                 .with("ephemerals", status.ephemerals())
                 .with("sessions", status.sessions() + status.localSessions())
+                .with("lockSessions", overview.valueOf(Overview.Fact.LOCK_SESSIONS))
                 .with("connections", status.connections())
                 .with("watches", status.watches())
                 .with("outstanding", status.outstanding());

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.Capability;
+import synod.replica.Node;
 import synod.server.api.ApiCall;
 import synod.server.api.ApiCaller;
 import synod.server.api.ApiException;
@@ -35,23 +37,39 @@ final class LockRoute {
         this.work = work;
     }
 
-    void answer(ApiCall call) {
-        int limit = call.arguments().number("limit", 200, 1, MAX_LOCKS);
-        long[] after = {call.arguments().number("after", 0)};
-        int[] uses = {0};
-        ApiCaller caller = call.caller();
+    /** Returns a session with the rights of a caller. */
+    static LockSession readerOf(ApiCaller caller) {
         if (!caller.isAdmitted()) {
             throw ApiException.of(ErrorCode.NO_AUTH, Paths.ROOT);
         }
         List<Bytes> principals = caller.identities().stream()
                 .map(identity -> Paths.of(Paths.text(identity.scheme()) + ":" + Paths.text(identity.id())))
                 .toList();
-        LockSession reader =
-                new LockSession(0, 0, caller.isSuper(), principals, Bytes.EMPTY, LockSession.DEFAULT_LEASE_MILLIS);
+        return new LockSession(0, 0, caller.isSuper(), principals, Bytes.EMPTY, LockSession.DEFAULT_LEASE_MILLIS);
+    }
+
+    /** Returns null if there is no node, or if it has no lock service. */
+    static @Nullable LockTable tableOf(@Nullable Node node) {
+        return node != null && node.supports(Capability.SERVICES)
+                ? LockService.table(node.clientSide(LockService.ID))
+                : null;
+    }
+
+    /** Returns the principals of a session, without the hashes of passwords. */
+    static List<String> principalsOf(LockSession session) {
+        return session.principals().stream()
+                .map(name -> Paths.text(name).replaceFirst("^(digest:[^:]*):.*", "$1"))
+                .toList();
+    }
+
+    void answer(ApiCall call) {
+        int limit = call.arguments().number("limit", 200, 1, MAX_LOCKS);
+        long[] after = {call.arguments().number("after", 0)};
+        int[] uses = {0};
+        LockSession reader = readerOf(call.caller());
         List<JsonObject> locks = new ArrayList<>();
         work.start(call, node -> {
-            LockTable table =
-                    node.supports(Capability.SERVICES) ? LockService.table(node.clientSide(LockService.ID)) : null;
+            LockTable table = tableOf(node);
             Iterator<LockNode> rest = table == null
                     ? Collections.emptyIterator()
                     : table.nodesAfter(after[0]).iterator();
@@ -100,18 +118,13 @@ final class LockRoute {
         List<JsonObject> uses = new ArrayList<>();
         for (LockHold hold : holds) {
             LockSession owner = table.session(hold.session());
-            List<Bytes> principals = owner == null ? List.of() : owner.principals();
             uses.add(JsonObject.of("session", hold.session())
                     .with("mode", JsonObject.word(hold.mode()))
                     .with("lockDelay", hold.isDelayed())
                     .with("lockDelayMillis", hold.delayMillis())
                     .with("since", hold.sinceMillis())
                     .with("label", owner == null ? null : Paths.text(owner.label()))
-                    .with(
-                            "principals",
-                            principals.stream()
-                                    .map(name -> Paths.text(name).replaceFirst("^(digest:[^:]*):.*", "$1"))
-                                    .toList()));
+                    .with("principals", owner == null ? List.of() : principalsOf(owner)));
         }
         return uses;
     }

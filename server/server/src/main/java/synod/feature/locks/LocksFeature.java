@@ -23,8 +23,9 @@ import synod.server.http.RouteRole;
 import synod.server.metrics.Metric;
 import synod.server.metrics.MetricsSink;
 import synod.server.net.ConnectionBudget;
+import synod.service.locks.state.LockTable;
 
-/** The lock service: its port, its DNS responder, its metrics, and the lists of locks and guards. */
+/** The lock service: its port, its DNS responder, its metrics, and the lists of locks, sessions and guards. */
 public final class LocksFeature implements Feature {
     private static final String PORT = "synod.locks.port";
 
@@ -84,6 +85,10 @@ public final class LocksFeature implements Feature {
     public OpenFeature open(FeatureContext context) {
         LockSettings settings = context.configuration().find(LockKeys.GROUP);
         context.overview().offer(Overview.Fact.HAS_LOCKS, () -> settings != null);
+        context.overview().offer(Overview.Fact.LOCK_SESSIONS, () -> {
+            LockTable table = LockRoute.tableOf(context.node().replica());
+            return table == null ? 0 : table.sessions().size();
+        });
         return new Open(context, settings);
     }
 
@@ -102,7 +107,14 @@ public final class LocksFeature implements Feature {
         @Override
         public List<Route> routes(AdminPort port) {
             LockRoute locks = new LockRoute(port.api().work());
+            LockSessionRoute sessions = new LockSessionRoute(port.api().work(), context.node().sessionHistory());
             return List.of(
+                    Route.of(
+                                    "/api/v1/lock-sessions ended=false match=10.0. after=0 limit=100",
+                                    RouteRole.LOGIN,
+                                    "Lists the sessions of the lock service",
+                                    port.api().handler(sessions::answer))
+                            .always(),
                     Route.of(
                                     "/api/v1/locks after=0 limit=200",
                                     RouteRole.LOGIN,

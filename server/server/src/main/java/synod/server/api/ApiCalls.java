@@ -115,6 +115,11 @@ public final class ApiCalls implements AutoCloseable {
         return relay.addressOf(member);
     }
 
+    /** Returns the URL of a member's admin port; null if it would be a guess, where a person must not enter credentials. */
+    public @Nullable String knownUrlOf(int member) {
+        return relay.knownUrlOf(member);
+    }
+
     /** Returns an answer that gives the connection to an owner, or refuses it if there are too many. */
     public AdminAnswer lasting(AdminConnection owner) {
         return lasting.of(owner);

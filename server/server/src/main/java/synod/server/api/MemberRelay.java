@@ -26,6 +26,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
@@ -45,6 +46,7 @@ public final class MemberRelay {
     static final int SILENT_SECONDS = 15;
 
     private static final int MAX_UNSENT_BYTES = 4 << 20;
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|::1");
     private static final List<String> PASSED = List.of("authorization", ApiCaller.LOGIN, "last-event-id");
 
     private final Sockets http;
@@ -69,6 +71,14 @@ public final class MemberRelay {
     HostPort addressOf(int member) {
         MemberAdminPort port = ports.apply(member);
         return port == null ? null : port.address();
+    }
+
+    @Nullable
+    String knownUrlOf(int member) {
+        MemberAdminPort port = ports.apply(member);
+        // The event loop cannot resolve a name, so only the usual spellings count as loopback.
+        boolean isKnown = port != null && port.obstacle(LOOPBACK.matcher(port.host()).matches()) == null;
+        return port == null || !isKnown ? null : (tls == null ? "http://" : "https://") + port.address() + "/";
     }
 
     /** @param lookups resolves the name of the member */

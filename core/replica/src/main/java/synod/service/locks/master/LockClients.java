@@ -620,7 +620,8 @@ final class LockClients implements ClientSide, LockObserver {
     }
 
     @Override
-    public void onSessionEnded(LockSession session) {
+    public void onSessionEnded(LockSession session, End cause) {
+        port.note(new SessionEndNote(session.id(), log.turn().timeMillis(), cause, session.address(), session.label()));
         clock.onSessionEnded(session.id());
         LockMaster current = master;
         SessionLease lease = current == null ? null : current.lease(session.id());

@@ -10,6 +10,16 @@ public interface LockObserver {
         ACL
     }
 
+    /** The cause of a session's end. */
+    enum End {
+        CLOSED,
+        EXPIRED,
+        /** The lease has run out after {@link LockCommand.Revoke}. */
+        REVOKED,
+        /** See {@link LockHandover}. */
+        HANDED_OVER
+    }
+
     /**
      * The current command has this result. Called once for each command, after all its changes.
      *
@@ -31,5 +41,5 @@ public interface LockObserver {
     default void onLeadership() {}
 
     /** A session has ended. */
-    default void onSessionEnded(LockSession session) {}
+    default void onSessionEnded(LockSession session, End cause) {}
 }

@@ -86,12 +86,24 @@ public record LockSession(
             return Bytes.EMPTY;
         }
         for (Bytes principal : principals) {
-            if (!principal
-                    .slice(0, Math.min(principal.length(), ADDRESS.length()))
-                    .equals(ADDRESS)) {
+            if (!isAddress(principal)) {
                 return principal;
             }
         }
         return principals.get(0);
+    }
+
+    /** Returns the IP address from which the client has opened the session, or null. */
+    public @Nullable Bytes address() {
+        for (Bytes principal : principals) {
+            if (isAddress(principal)) {
+                return principal.slice(ADDRESS.length(), principal.length() - ADDRESS.length());
+            }
+        }
+        return null;
+    }
+
+    private static boolean isAddress(Bytes principal) {
+        return principal.slice(0, Math.min(principal.length(), ADDRESS.length())).equals(ADDRESS);
     }
 }

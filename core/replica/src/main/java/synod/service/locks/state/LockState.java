@@ -251,6 +251,12 @@ final class LockState {
         return sessions.get(id);
     }
 
+    @Nullable
+    LockSession sessionAfter(long id) {
+        Long next = sessions.higherKey(id);
+        return next == null ? null : sessions.get(next);
+    }
+
     Collection<LockSession> sessions() {
         return Collections.unmodifiableCollection(sessions.values());
     }
@@ -292,10 +298,14 @@ final class LockState {
         }
     }
 
+    Collection<Long> lockedInstances(long session) {
+        return Collections.unmodifiableCollection(locked.getOrDefault(session, new TreeSet<>()));
+    }
+
     /** Returns the nodes whose locks a session holds or waits for, in ascending order. */
     List<LockNode> locked(long session) {
         List<LockNode> result = new ArrayList<>();
-        for (long instance : locked.getOrDefault(session, new TreeSet<>())) {
+        for (long instance : lockedInstances(session)) {
             LockNode node = nodes.get(instance);
             if (node != null) {
                 result.add(node);

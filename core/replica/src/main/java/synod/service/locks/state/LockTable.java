@@ -65,7 +65,7 @@ public final class LockTable implements StateMachine {
     LockTable(LockState state, LockFences fences) {
         this.state = state;
         this.fences = fences;
-        this.handover = new LockHandover(state, fences, session -> observer.onSessionEnded(session));
+        this.handover = new LockHandover(state, fences, session -> observer.onSessionEnded(session, LockObserver.End.HANDED_OVER));
     }
 
     /** Registers the receiver of all results and changes from now on. */
@@ -254,7 +254,8 @@ public final class LockTable implements StateMachine {
                 }
             }
         }
-        observer.onSessionEnded(session);
+        LockObserver.End cause = end.hasExpired() ? LockObserver.End.EXPIRED : LockObserver.End.CLOSED;
+        observer.onSessionEnded(session, session.isRevoked() ? LockObserver.End.REVOKED : cause);
         return LockStatus.OK;
     }
 
@@ -637,6 +638,21 @@ public final class LockTable implements StateMachine {
     /** Returns the nodes whose locks a session holds or waits for, in ascending order of their instances. */
     public List<LockNode> locked(long session) {
         return state.locked(session);
+    }
+
+    /** Returns the instances of those nodes, without a copy. */
+    public Collection<Long> lockedInstances(long session) {
+        return state.lockedInstances(session);
+    }
+
+    /** Returns the open session with the next higher id, or null. */
+    public @Nullable LockSession sessionAfter(long id) {
+        return state.sessionAfter(id);
+    }
+
+    /** Returns the length of a session's lease, which a busy master stretches. */
+    public int leaseMillis(LockSession session) {
+        return Math.min(LockSession.MAX_LEASE_MILLIS, session.leaseMillis() * cell().stretch());
     }
 
     /** Returns true if the lock is still held as the sequencer describes. */

@@ -160,7 +160,7 @@ public final class LockCell implements Turn, LockObserver {
     }
 
     @Override
-    public void onSessionEnded(LockSession session) {
+    public void onSessionEnded(LockSession session, End cause) {
         events.add("ended " + session.id());
     }
 

@@ -3,6 +3,7 @@ package synod.server.loop.notes;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import synod.kernel.Note;
 import synod.replica.log.CloseReason;
 import synod.server.process.RateLimitedLog;
 import synod.server.process.StallHistory;
+import synod.service.locks.master.SessionEndNote;
 import synod.service.zookeeper.ClientNote;
 
 /**
@@ -81,6 +83,7 @@ public final class SessionHistory {
     private final RateLimitedLog noticeLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
     private final Ring ends = new Ring();
     private final Ring connections = new Ring();
+    private final ArrayDeque<SessionEndNote> lockEnds = new ArrayDeque<>();
 
     public SessionHistory(StallHistory stalls) {
         this.stalls = stalls;
@@ -110,6 +113,11 @@ public final class SessionHistory {
             ends.add(new Entry(closed.atMillis(), closed.session(), CLOSED));
         } else if (note instanceof ClientNote.ConnectionEnded ended) {
             connections.add(new Entry(wallMillis, ended.session(), text(ended.reason())));
+        } else if (note instanceof SessionEndNote ended) {
+            lockEnds.addFirst(ended);
+            if (lockEnds.size() > KEPT) {
+                lockEnds.removeLast();
+            }
         }
     }
 
@@ -160,6 +168,11 @@ public final class SessionHistory {
                 .map(entry ->
                         TIME.format(Instant.ofEpochMilli(entry.wallMillis)) + "  " + shown(entry, lastConnections))
                 .toList();
+    }
+
+    /** Returns the known ends of the lock service's sessions, newest first. */
+    public List<SessionEndNote> lockEnds() {
+        return List.copyOf(lockEnds);
     }
 
     /** Returns the known ends of sessions, newest first. */
