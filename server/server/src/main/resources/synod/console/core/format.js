@@ -26,6 +26,16 @@ export const span = orNone(value => {
     return first < 0 ? `${seconds} s` : parts.slice(first, first + 2).map(part => part.join(' ')).join(' ');
 });
 
+const AGE_PART = /(\d+(?:\.\d+)?) ?(s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:ours?)?|d(?:ays?)?) ?/g;
+const UNIT_MILLIS = {s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000};
+
+/** Reads an age such as "90s", "1h30m" or "10 minutes ago". A bare number is minutes. Returns milliseconds, or null. */
+export function parseAge(typed) {
+    const text = typed.trim().toLowerCase().replace(/ ago$/, '').replace(/^[\d.]+$/, '$&m');
+    return text === '' || text.replace(AGE_PART, '') !== '' ? null
+        : Math.round([...text.matchAll(AGE_PART)].reduce((sum, [, number, unit]) => sum + number * UNIT_MILLIS[unit[0]], 0));
+}
+
 const two = number => String(number).padStart(2, '0');
 
 export function clock(time) {
@@ -58,6 +68,12 @@ export const sentence = text => (/^[a-z]+[ :]/.test(text) ? capital(text) : text
 export const parentOf = path => path.slice(0, path.lastIndexOf('/')) || '/';
 export const childOf = (path, name) => `${path === '/' ? '' : path}/${name}`;
 export const nameOf = path => path.slice(path.lastIndexOf('/') + 1) || '/';
+
+/** Returns true if the path is the root of this subtree, or below it. The root must not be /. */
+export const isWithin = (root, path) => `${path}/`.startsWith(`${root}/`);
+
+/** Only the servers write the fences of locks and the member list. */
+export const isWritable = path => !isWithin('/synod/fences', path) && path !== '/zookeeper/config';
 
 /** Returns the text of a URL-encoded name, such as those of Dubbo's providers; null for any other name. */
 export function decodedName(name) {

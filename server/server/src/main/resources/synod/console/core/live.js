@@ -12,8 +12,8 @@ const MAX_EVENTS = 1_024;
 
 const EMPTY = {now: null, points: [], events: [], receivedAt: null, failure: null};
 
-/** now is the latest answer of /api/v1/now. own is the number of the server that sent this page. */
-export const live = store({...EMPTY, caller: null, own: null});
+/** now is the latest answer of /api/v1/now. own is the number of the server that sent this page, and consoles are those of the others. */
+export const live = store({...EMPTY, caller: null, own: null, consoles: []});
 
 let running = null;
 let watched;
@@ -41,6 +41,7 @@ function onAnswer(now, member) {
         failure: null,
         caller: now.caller ?? live.value.caller,
         own: member ? live.value.own : now.server.id,
+        consoles: now.ensemble?.consoles?.filter(({id}) => id !== live.value.own) ?? live.value.consoles,
     });
 }
 

@@ -1,15 +1,17 @@
 // Hooks that connect components with requests.
 import {get} from './api.js';
+import {useRepeats} from './route.js';
 import {useEffect, useRef, useState} from './view.js';
 
 /**
  * Loads JSON, and again after everyMillis while the tab is visible. A null path loads nothing. read replaces the request.
- * Returns {data, error, at, reload}. After a failed repetition, data is the last answer.
+ * Returns {data, error, at, reload}. After a failed repetition, data is the last answer, unless its znode is gone.
  */
 export function useAnswer(path, query = {}, everyMillis = 0, read = get) {
     const key = JSON.stringify([path, query]);
     const [state, setState] = useState({});
     const [round, setRound] = useState(0);
+    const repeats = useRepeats();
     useEffect(() => {
         let isWanted = path != null;
         let timer;
@@ -19,7 +21,7 @@ export function useAnswer(path, query = {}, everyMillis = 0, read = get) {
             try {
                 next = {key, data: await read(path, query), at: Date.now(), error: null};
             } catch (error) {
-                next = {key, error};
+                next = {key, error, ...error.code === 'no_node' && {data: null, at: null}};
             }
             if (isWanted) {
                 setState(last => last.key === key ? {...last, ...next} : next);
@@ -36,7 +38,7 @@ export function useAnswer(path, query = {}, everyMillis = 0, read = get) {
             isWanted = false;
             clearTimeout(timer);
         };
-    }, [key, round, everyMillis]);
+    }, [key, round, repeats, everyMillis]);
     return {...(state.key === key ? state : {}), reload: () => setRound(last => last + 1)};
 }
 

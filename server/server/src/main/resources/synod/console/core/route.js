@@ -6,7 +6,8 @@ function parse() {
     return {page: page || 'now', query: Object.fromEntries(new URLSearchParams(query))};
 }
 
-export const route = store(parse());
+/** repeats counts the visits to the address that was open already. */
+export const route = store({...parse(), repeats: 0});
 addEventListener('hashchange', () => route.set(parse()));
 
 /** Returns the text of a query, without empty arguments. */
@@ -20,9 +21,16 @@ export function href(page, query = {}) {
     return `#/${page}${queryText({member: route.value.query.member, ...query})}`;
 }
 
+/** Opens a page. If it is open already, it reads its data again. */
 export function go(page, query) {
+    const before = location.hash;
     location.hash = href(page, query);
+    if (location.hash === before) {
+        route.set({repeats: route.value.repeats + 1});
+    }
 }
+
+export const useRepeats = () => route.use(state => state.repeats);
 
 /** Changes arguments of the current page, without a new entry in the history of the browser. */
 export function adjust(changes) {

@@ -4,7 +4,7 @@ import {call, post, treePath} from '../core/api.js';
 import {childOf, lineage} from '../core/format.js';
 import {useAction, useAnswer} from '../core/requests.js';
 import {announce, Dialog} from '../ui/dialog.js';
-import {Check, Field} from '../ui/parts.js';
+import {Check, Field, Notice} from '../ui/parts.js';
 import {encode} from './value.js';
 
 const QUOTAS = '/zookeeper/quota';
@@ -33,7 +33,7 @@ export function QuotaDialog({znode: {path, quota}, onChanged, onClose}) {
     const action = useAction();
     const folder = QUOTAS + path;
     const ensure = (each, text) => post(treePath(each), {}, encode(text)).catch(error => error.code === 'node_exists' || Promise.reject(error));
-    async function change() {
+    async function write() {
         if (limits === '') {
             await call('DELETE', treePath(`${folder}/zookeeper_limits`), {query: {version: -1}});
             await call('DELETE', treePath(`${folder}/zookeeper_stats`), {query: {version: -1}});
@@ -46,8 +46,10 @@ export function QuotaDialog({znode: {path, quota}, onChanged, onClose}) {
             await post(treePath(`${folder}/zookeeper_limits`), {}, encode(limits));
             await ensure(`${folder}/zookeeper_stats`, 'count=0,bytes=0');
         }
+    }
+    async function change() {
+        await write().finally(() => onChanged(folder, path));
         announce(limits === '' ? `${path} has no quota any more.` : `Set the quota of ${path}.`);
-        onChanged(folder, path);
         onClose();
     }
     const isEnforced = useAnswer('api/v1/settings').data?.settings.some(({key, value}) => key === 'enforceQuota' && String(value) === 'true');

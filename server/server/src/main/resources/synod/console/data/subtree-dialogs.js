@@ -1,5 +1,5 @@
 // Dialogs that work on a whole subtree. Each counts the subtree first, works in pieces, and says how far it came.
-import {h, useState} from '../core/view.js';
+import {h, useRef, useState} from '../core/view.js';
 import {call, get, inPieces, post, treePath} from '../core/api.js';
 import {bytes, count, nameOf, parentOf, plural} from '../core/format.js';
 import {useAction, useAnswer} from '../core/requests.js';
@@ -7,7 +7,7 @@ import {announce, Dialog} from '../ui/dialog.js';
 import {Check, download, Field, Loaded, Notice} from '../ui/parts.js';
 import {Difference} from './difference.js';
 import {hasHiddenHash, HiddenHashes} from './hidden-hashes.js';
-import {encode} from './value.js';
+import {bytesOf, encode} from './value.js';
 
 const MAX_LISTED = 1_000;
 
@@ -33,11 +33,24 @@ const Size = ({answer, verb}) => h(Loaded, {answer}, size => h('p',
     size.ephemerals > 0 && ` ${count(size.ephemerals)} of them belong to running sessions.`,
     size.hidden > 0 && ` You may not read ${count(size.hidden)} of them.`));
 
+/** A copy and an export leave out ephemeral znodes. */
+const lastingOf = size => size && size.znodes - size.ephemerals;
+const leftOut = ({ephemerals}) => ephemerals > 0 ? ` Left out ${plural(ephemerals, 'ephemeral znode')}.` : '';
+
+const LastingSize = ({answer, verb}) => lastingOf(answer.data) === 0
+    ? h(Notice, {level: 'warning'}, `This ${verb} nothing: the znode is ephemeral, and belongs to a session.`)
+    : h(Loaded, {answer}, size => h('p',
+        `This ${verb} `, h('b', plural(lastingOf(size), 'znode')), ` with ${size.ephemerals > 0 ? 'at most ' : ''}${bytes(size.bytes)} of data.`,
+        size.ephemerals > 0 && ` It leaves out ${plural(size.ephemerals, 'ephemeral znode')}.`,
+        size.hidden > 0 && ` You may not read ${count(size.hidden)} of them.`));
+
 const Progress = ({done, total, text}) => done > 0 && h('div.stack',
     h('progress', {value: done, max: total ?? done, 'aria-label': 'Progress'}),
     h('p', {role: 'status'}, text));
 
-export function DeleteDialog({znode: {path, stat}, onChanged, onClose}) {
+export function DeleteDialog({znode, onChanged, onClose}) {
+    const {path, stat} = znode;
+    const first = useRef(znode).current;
     const size = useSize(path);
     const [typed, setTyped] = useState('');
     const [gone, setGone] = useState({paths: [], left: null});
@@ -70,7 +83,12 @@ export function DeleteDialog({znode: {path, stat}, onChanged, onClose}) {
     }
     const done = gone.paths.length;
     const isReady = total === 1 || (total != null && typed.replaceAll(',', '').trim() === String(total));
-    return h(Dialog, {title: `Delete ${path}`, submit: 'Delete', isDangerous: true, canStop: !atomic, isReady, action, onSubmit: remove, onClose},
+    // After a conflict, the focus must not rest on the button that deletes.
+    return h(Dialog, {key: stat.mzxid, title: `Delete ${path}`, submit: 'Delete', isDangerous: true, canStop: !atomic, isReady, action, onSubmit: remove, onClose},
+        stat.mzxid !== first.stat.mzxid && [
+            h(Notice, {level: 'warning'}, `Another client has changed this znode, which now has version ${stat.version}.`),
+            h(Difference, {from: bytesOf(first.value), to: bytesOf(znode.value)}),
+        ],
         h(Size, {answer: size, verb: 'deletes'}),
         total > 1 && h(Field, {label: 'Type the number of znodes to confirm', inputMode: 'numeric', value: typed, onChange: setTyped}),
         hasChoice && h(Check, {label: 'All or nothing, in one transaction', checked: wantsAtomic, onChange: setAtomic}),
@@ -89,6 +107,9 @@ export function CopyDialog({znode: {path}, isMove, onChanged, onClose}) {
     async function copy(isWanted) {
         const before = await get(treePath(path), {op: 'count'});
         refuseHidden(before, 'nothing was changed');
+        if (lastingOf(before) === 0) {
+            throw new Error(`${path} has become ephemeral, so nothing was changed.`);
+        }
         let copied = 0;
         const isComplete = await inPieces(
             after => post(treePath(path), {op: isMove ? 'move' : 'copy', to, after}),
@@ -98,22 +119,24 @@ export function CopyDialog({znode: {path}, isMove, onChanged, onClose}) {
             throw new Error(`${path} has changed during the copy, so ${to} can mix different moments. If that matters, delete it and copy again.`);
         }
         if (isComplete) {
-            announce(`${isMove ? 'Moved' : 'Copied'} ${plural(copied, 'znode')} to ${to}.`);
+            announce(`${isMove ? 'Moved' : 'Copied'} ${plural(copied, 'znode')} to ${to}.${leftOut(before)}`);
             onChanged(path, to);
             onClose();
         }
     }
     const verb = isMove ? 'Move' : 'Copy';
-    const isReady = Boolean(size.data) && to.startsWith('/') && to !== path;
+    const isReady = lastingOf(size.data) > 0 && to.startsWith('/') && to !== path;
     return h(Dialog, {title: `${verb} ${path}`, submit: verb, canStop: !isMove, isReady, action, onSubmit: copy, onClose},
         h(Field, {
             label: 'New path', value: to, onChange: setTo,
-            hint: isMove ? 'Its parent must exist. All znodes move in one step. Clients see deletes and creates.' : 'Its parent must exist. Ephemeral znodes are left out.',
+            hint: isMove ? 'Its parent must exist. All znodes move in one step. Clients see deletes and creates.' : 'Its parent must exist.',
         }),
         h(Notice, 'The new znodes start again with version 0 and with their sequence numbers, so do not use this for a queue or a lock. ',
             'A quota or a guard of the old path does not follow.'),
-        h(Size, {answer: size, verb: isMove ? 'moves' : 'copies'}),
-        h(Progress, {done, total: size.data?.znodes, text: `${action.isBusy ? '' : 'Stopped. '}${count(done)} copied.`}));
+        isMove && size.data?.ephemerals > 0
+            ? h(Notice, {level: 'warning'}, `The move will be refused, because it includes ${plural(size.data.ephemerals, 'ephemeral znode')}.`)
+            : h(LastingSize, {answer: size, verb: isMove ? 'moves' : 'copies'}),
+        h(Progress, {done, total: lastingOf(size.data), text: `${action.isBusy ? '' : 'Stopped. '}${count(done)} copied.`}));
 }
 
 export function AclDialog({znode: {path, acl, stat}, onChanged, onClose}) {
@@ -146,6 +169,7 @@ export function AclDialog({znode: {path, acl, stat}, onChanged, onClose}) {
             label: 'ACL', tag: 'textarea', rows: 4, value: text, onChange: setText,
             hint: 'One entry per line, such as world:anyone:r or digest:ann:HASH:cdrwa. The letters are create, delete, read, write and admin.',
         }),
+        action.error?.code === 'bad_version' && h(Notice, {level: 'warning'}, 'Another client has changed the ACL. This is the difference from its list:'),
         h(Difference, {from: encode(acl.join('\n')), to: encode(wanted)}),
         isHidden && h(HiddenHashes),
         !/:[cdrw]*a[cdrw]*$/m.test(wanted) && h(Notice, {level: 'warning'}, 'No entry has the admin permission. Only the super user can change this list again.'),
@@ -180,18 +204,18 @@ export function ExportDialog({znode: {path}, onClose}) {
             }
             if (isFuzzy || await fingerprintOf(path) === before) {
                 download(`${path === '/' ? 'root' : nameOf(path)}.jsonl`, exportLines(znodes));
-                announce(`Exported ${plural(znodes.length, 'znode')}.`);
+                announce(`Exported ${plural(znodes.length, 'znode')}.${leftOut(size.data)}`);
                 onClose();
                 return;
             }
         }
         throw new Error(`${path} has changed during each attempt. Use synod export, which copes with more writes, take a backup, or accept a fuzzy export.`);
     }
-    return h(Dialog, {title: `Export ${path}`, submit: 'Download', canStop: true, action, onSubmit: save, onClose},
-        h(Size, {answer: size, verb: 'exports'}),
+    return h(Dialog, {title: `Export ${path}`, submit: 'Download', isReady: lastingOf(size.data) > 0, canStop: true, action, onSubmit: save, onClose},
+        h(LastingSize, {answer: size, verb: 'exports'}),
         h('p.muted', 'The file has one line of JSON for each znode. ',
             /^\/(zookeeper|synod\/fences)\//.test(`${path}/`) ? 'These znodes belong to the servers, so synod import refuses them.' : 'synod import reads it.',
             path === '/' && ' It leaves out /zookeeper and /synod, with the quotas and guards.'),
         h(Check, {label: 'Fuzzy: accept concurrent writes, and mix different moments', checked: isFuzzy, onChange: setFuzzy}),
-        h(Progress, {done, total: size.data?.znodes, text: `${count(done)} read.`}));
+        h(Progress, {done, total: lastingOf(size.data), text: `${count(done)} read.`}));
 }

@@ -2,6 +2,7 @@
 import {h, useEffect, useLayoutEffect, useMemo, useRef, useState} from '../core/view.js';
 import {count, decodedName, nameOf, parentOf} from '../core/format.js';
 import {useKeys} from '../core/keys.js';
+import {useRepeats} from '../core/route.js';
 import {Icon} from '../ui/icons.js';
 import {Filter} from '../ui/parts.js';
 import {branches, close, loadMore, open, refresh, reveal, rowsOf} from './branches.js';
@@ -64,7 +65,7 @@ function useTreeKeys(rows, at, moveTo, select) {
 
 export function Tree({selected, onSelect}) {
     const opened = branches.use(state => state.open);
-    const rows = useMemo(() => rowsOf(opened, selected), [opened, selected]);
+    const rows = useMemo(() => rowsOf(opened), [opened]);
     const [cursor, setCursor] = useState(selected);
     const [scrolled, setScrolled] = useState(0);
     const box = useRef();
@@ -82,7 +83,7 @@ export function Tree({selected, onSelect}) {
         return row.total > 0 && !row.isOpen && open(row.path);
     };
     useTreeKeys(rows, at, setCursor, select);
-    useEffect(() => refresh('/'), []);
+    useEffect(() => refresh('/'), [useRepeats()]);
     useEffect(() => {
         reveal(selected);
         setCursor(selected);

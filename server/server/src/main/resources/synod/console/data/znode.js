@@ -1,7 +1,7 @@
 // One znode: its value, its Stat in words, its access list, and the actions on it.
 import {h, useMemo, useState} from '../core/view.js';
 import {treePath} from '../core/api.js';
-import {count, decodedName, lineage, millis, nameOf, plural} from '../core/format.js';
+import {count, decodedName, isWithin, isWritable, lineage, millis, nameOf, plural} from '../core/format.js';
 import {useKeys} from '../core/keys.js';
 import {useAnswer} from '../core/requests.js';
 import {useRole} from '../core/roles.js';
@@ -30,12 +30,11 @@ function DecodedName({path}) {
         h('pre.value', {tabIndex: 0, role: 'group', 'aria-label': 'Decoded name'}, decoded.replace(/[?&]/g, '\n$&')));
 }
 
-function Details({znode: {path, stat, kind, ttlMillis, descendants, quota, acl, may}, open}) {
-    const {isOperator} = useRole();
+function Details({znode: {path, stat, kind, ttlMillis, descendants, quota, acl, may}, mayWrite, open}) {
     const zxid = value => h('p.muted', `zxid ${value}`);
-    const mayHaveQuota = path !== '/' && !`${path}/`.startsWith('/zookeeper/') && (!quota || quota.path === path);
+    const mayHaveQuota = path !== '/' && !isWithin('/zookeeper', path) && (!quota || quota.path === path);
     return h('div.columns.narrow',
-        h(Card, {title: 'Details', tools: isOperator && mayHaveQuota && h('button.small', {onClick: () => open(QuotaDialog)}, 'Quota')}, h(Facts, {
+        h(Card, {title: 'Details', tools: mayWrite && mayHaveQuota && h('button.small', {onClick: () => open(QuotaDialog)}, 'Quota')}, h(Facts, {
             rows: [
                 ['Created', [h(Time, {at: stat.ctime}), zxid(stat.czxid)]],
                 ['Changed', stat.version === 0 ? 'Never (version 0)' : [h(Time, {at: stat.mtime}), `, version ${stat.version}`, zxid(stat.mzxid)]],
@@ -48,7 +47,7 @@ function Details({znode: {path, stat, kind, ttlMillis, descendants, quota, acl, 
                 quota && ['Usage', h('code', quota.usage)],
             ],
         })),
-        h(Card, {title: 'ACL', tools: isOperator && h('button.small', {onClick: () => open(AclDialog)}, 'Edit ACL')}, h(Facts, {
+        h(Card, {title: 'ACL', tools: mayWrite && h('button.small', {onClick: () => open(AclDialog)}, 'Edit ACL')}, h(Facts, {
             rows: [
                 ...acl.map(entry => [h('span.mono', entry.slice(0, entry.lastIndexOf(':'))), permissions(entry.slice(entry.lastIndexOf(':') + 1))]),
                 ['You', permissions(may)],
@@ -65,6 +64,7 @@ export function Znode({path}) {
     const [dialog, setDialog] = useState(null);
     const open = (view, options) => setDialog({view, options, znode});
     const {isOperator} = useRole();
+    const mayWrite = isOperator && isWritable(path);
     const isRoot = path === '/';
     const reload = () => {
         answer.reload();
@@ -80,12 +80,12 @@ export function Znode({path}) {
         document.querySelector('[role=tree]').focus({preventScroll: true});
     };
     useKeys(!znode || isEditing ? [] : [
-        isOperator && {keys: 'e', text: 'Edit the value', run: () => setEditing(true)},
-        isOperator && {keys: 'n', text: 'Create a child', run: () => open(CreateDialog)},
-        isOperator && !isRoot && {keys: 'x', text: 'Delete the znode', run: () => open(DeleteDialog)},
+        mayWrite && {keys: 'e', text: 'Edit the value', run: () => setEditing(true)},
+        mayWrite && {keys: 'n', text: 'Create a child', run: () => open(CreateDialog)},
+        mayWrite && !isRoot && {keys: 'x', text: 'Delete the znode', run: () => open(DeleteDialog)},
         {keys: 'r', text: 'Reload the znode', run: reload},
     ]);
-    const history = h('a.button', {href: href('history', {path})}, 'History');
+    const history = h('a.button', {href: href('history', {path, subtree: true})}, 'History');
     return h('div.stack.znode',
         h('section.card',
             h('div.card-head', h('div.tools', h(Crumbs, {path}), znode && h(Badge, znode.kind)), h(Reload, {answer: {...answer, reload}})),
@@ -95,17 +95,18 @@ export function Znode({path}) {
             !znode && (answer.error ? h('div.tools', history) : h('p.empty', {'data-loading': true}, 'Loading…')),
             znode && (isEditing ? h(Editor, {znode, onEnd: onEdited}) : [
                 h('div.tools.actions',
-                    isOperator && h('button.primary', {onClick: () => setEditing(true)}, 'Edit'),
-                    isOperator && h('button', {onClick: () => open(CreateDialog)}, 'New child'),
+                    mayWrite && h('button.primary', {onClick: () => setEditing(true)}, 'Edit'),
+                    mayWrite && h('button', {onClick: () => open(CreateDialog)}, 'New child'),
                     history,
                     isOperator && !isRoot && h('button', {onClick: () => open(CopyDialog)}, 'Copy'),
-                    isOperator && !isRoot && h('button', {onClick: () => open(CopyDialog, {isMove: true})}, 'Move'),
+                    mayWrite && !isRoot && h('button', {onClick: () => open(CopyDialog, {isMove: true})}, 'Move'),
                     h('button', {onClick: () => open(ExportDialog)}, 'Export'),
                     bytes?.length > 0 && h('button', {onClick: () => download(isRoot ? 'root' : nameOf(path), [bytes])}, 'Download'),
-                    isOperator && !isRoot && h('button.risky', {onClick: () => open(DeleteDialog)}, 'Delete')),
+                    mayWrite && !isRoot && h('button.risky', {onClick: () => open(DeleteDialog)}, 'Delete')),
                 h(Viewer, {bytes}),
             ])),
         znode && h(DecodedName, {path}),
-        znode && h(Details, {znode, open}),
-        dialog && h(dialog.view, {...dialog.options, znode: dialog.znode, onChanged, onClose: () => setDialog(null)}));
+        znode && h(Details, {znode, mayWrite, open}),
+        // After a conflict, the dialog continues with the present znode.
+        dialog && h(dialog.view, {...dialog.options, znode: znode ?? dialog.znode, onChanged, onClose: () => setDialog(null)}));
 }

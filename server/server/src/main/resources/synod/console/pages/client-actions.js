@@ -12,21 +12,24 @@ const RATE = 10;
 const SETTLING_ROUNDS = 5;
 const SAMPLE = 20;
 
+const staysFor = ({timeoutMillis, lockDelayMillis}) => timeoutMillis + (lockDelayMillis ?? 0);
+
 export function EndSessionDialog({id, onClose}) {
     const path = `api/v1/revocation/${encodeURIComponent(id)}`;
     const answer = useAnswer(path);
     const action = useAction();
     async function end() {
         await post(path);
-        announce(`The client cannot continue session ${id}. Its locks are free in about ${millis(answer.data.timeoutMillis)}.`);
+        announce(`The client cannot continue session ${id}. Its locks are free in about ${millis(staysFor(answer.data))}.`);
         onClose();
     }
     const isReady = answer.data?.state === 'open' && !answer.data.refusal;
     return h(Dialog, {title: `End session ${id}`, submit: 'End the session', isDangerous: true, isReady, action, onSubmit: end, onClose},
-        h(Loaded, {answer}, ({service, state, refusal, label, timeoutMillis, numPaths, paths}) => state === 'gone' ? h(Notice, 'This session has ended.') : [
+        h(Loaded, {answer}, ({service, state, refusal, label, timeoutMillis, lockDelayMillis, numPaths, paths}) => state === 'gone' ? h(Notice, 'This session has ended.') : [
             refusal && h(Notice, {level: 'critical'}, `Not possible: ${refusal}.`),
             state === 'ending' && h(Notice, 'An admin has ended this session already.'),
-            h('p', `The client ${label ? `(${label}) ` : ''}is disconnected at once. Its locks stay for ${millis(timeoutMillis)}, because it may rely on them for so long.`),
+            h('p', `The client ${label ? `(${label}) ` : ''}is disconnected at once. Its locks stay for ${millis(staysFor(answer.data))}, because it may rely on them for so long.`,
+                lockDelayMillis > 0 && ` That is its lease of ${millis(timeoutMillis)}, and a lock delay of ${millis(lockDelayMillis)}.`),
             numPaths != null && h('p', service === 'locks' ? `It holds or waits for ${plural(numPaths, 'lock')}.` : `It then loses ${plural(numPaths, 'ephemeral znode')}.`),
             paths.length > 0 && h('ul.paths', paths.map(each => h('li.mono', each))),
             h(Notice, {level: 'warning'}, 'This does not stop the client process. If it is still running, stop it first.'),

@@ -3,7 +3,7 @@ import {h, useEffect, useState} from '../core/view.js';
 import {get, inPieces, treePath} from '../core/api.js';
 import {count, plural} from '../core/format.js';
 import {useAction} from '../core/requests.js';
-import {adjust, go} from '../core/route.js';
+import {adjust, go, href, useRepeats} from '../core/route.js';
 import {Tree} from '../data/tree.js';
 import {Znode} from '../data/znode.js';
 import {Card, Choice, Empty, Failure, PathLink} from '../ui/parts.js';
@@ -35,7 +35,12 @@ function Hits({path, text, where}) {
 export function DataPage({query}) {
     const path = query.path?.startsWith('/') ? query.path : '/';
     const where = query.in ?? 'both';
-    return h('div.browser',
-        h(Tree, {selected: path, onSelect: next => go('data', {path: next})}),
-        query.find ? h(Hits, {key: `${where} ${path} ${query.find}`, path, text: query.find, where}) : h(Znode, {key: path, path}));
+    const repeats = useRepeats();
+    return [
+        // The search field cannot tell a path from a value that begins with a slash.
+        query.typed && h('p.muted', 'Your text was read as a path. ', h('a', {href: href('data', {find: query.typed})}, 'Search for it in names and data'), '.'),
+        h('div.browser',
+            h(Tree, {selected: path, onSelect: next => go('data', {path: next})}),
+            query.find ? h(Hits, {key: `${repeats} ${where} ${path} ${query.find}`, path, text: query.find, where}) : h(Znode, {key: path, path})),
+    ];
 }

@@ -1,10 +1,10 @@
 // The changes of a znode or a subtree, and the ways to take them back.
 import {h, useEffect, useMemo, useState} from '../core/view.js';
 import {call, historyPath, post, restorePath, treePath, undoPath} from '../core/api.js';
-import {bytes, plural} from '../core/format.js';
+import {bytes, count, isWithin, isWritable, parseAge, plural} from '../core/format.js';
 import {useAction, useAnswer} from '../core/requests.js';
 import {useRole} from '../core/roles.js';
-import {go, href} from '../core/route.js';
+import {go, href, useRepeats} from '../core/route.js';
 import {Difference} from '../data/difference.js';
 import {hasHiddenHash, HiddenHashes} from '../data/hidden-hashes.js';
 import {bytesOf} from '../data/value.js';
@@ -21,6 +21,10 @@ const CAUSES = {
 const Behind = () => h(Notice, {level: 'warning'},
     'This server is not serving clients, so its history may lack the latest changes. Open the console of another server.');
 
+const AGE_EXAMPLES = '10, 90s or 2h';
+
+const isRestorable = path => !['/', '/synod'].includes(path) && !isWithin('/zookeeper', path) && isWritable(path);
+
 const aclBytes = state => new TextEncoder().encode(state.acl.join('\n'));
 
 /** Reads the znode first, so that the person sees what the old value replaces. */
@@ -32,15 +36,21 @@ function PutBackDialog({change: {path, before, op}, onDone, onClose}) {
     const isAcl = op === 'acl' && current;
     const isHidden = Boolean(isAcl || isGone) && hasHiddenHash(before.acl);
     const body = bytesOf(before.value);
-    async function putBack() {
+    function write() {
         const none = body == null || null;
         if (isAcl) {
-            await post(treePath(path), {op: 'acl', acl: before.acl.join('\n'), version: current.stat.aversion});
-        } else if (current) {
-            await call('PUT', treePath(path), {query: {version: current.stat.version, null: none}, body});
-        } else {
-            await post(treePath(path), {acl: before.acl.join('\n'), null: none}, body);
+            return post(treePath(path), {op: 'acl', acl: before.acl.join('\n'), version: current.stat.aversion});
         }
+        return current
+            ? call('PUT', treePath(path), {query: {version: current.stat.version, null: none}, body})
+            : post(treePath(path), {acl: before.acl.join('\n'), null: none}, body);
+    }
+    async function putBack() {
+        await write().catch(error => {
+            // After a conflict, the difference and the version must be those of the present znode.
+            answer.reload();
+            throw error;
+        });
         announce(`${path} has its old ${isAcl ? 'ACL' : 'value'} again.`);
         onDone();
         onClose();
@@ -89,8 +99,16 @@ const Conflicts = ({plan: {totalConflicts, conflicts}}) => totalConflicts > 0 &&
         conflicts.map(({path, reason}) => `${path}: ${reason}`).join('\n'), totalConflicts > conflicts.length && '\n…'),
 ];
 
-const outcomeOf = ({total, totalConflicts}) => total === 0 ? 'Nothing was undone.'
-    : `${totalConflicts > 0 ? 'Partly undone' : 'Undone'} with ${plural(total, 'change')}.`;
+const shareOf = action => `only ${count(action.selected)} of the ${count(action.count)} changes of one action in ${action.within}`;
+
+const outcomeOf = ({total, totalConflicts, partialActions = []}) => total === 0 ? 'Nothing was undone.'
+    : `${totalConflicts + partialActions.length > 0 ? 'Partly undone' : 'Undone'} with ${plural(total, 'change')}.`
+        + partialActions.map(action => ` That was ${shareOf(action)}.`).join('');
+
+const PartialActions = ({plan: {partialActions = []}, onChoose}) => partialActions.map(action => h(Notice, {level: 'warning'},
+    h('p', `This undoes ${shareOf(action)}.`),
+    h('button.small', {type: 'button', onClick: () => onChoose({path: action.within, changes: {first: action.first, last: action.last}})},
+        'Preview the whole action')));
 
 const MissingMemory = ({plan: {addedBytes, missingBytes}}) => missingBytes > 0 && h(Notice, {level: 'warning'},
     `This will be refused at the memory limit: it adds about ${bytes(addedBytes)}, which is ${bytes(missingBytes)} more than is free. Delete other data or raise -Xmx first.`);
@@ -102,15 +120,15 @@ const Caveats = ({plan: {authors, changedAcls, totalSkipped}}) => [
 ];
 
 /** Takes back the changes of one entry, or with a session all of its changes in the last minutes. It shows them first. */
-function UndoDialog({path, changes, session, onDone, onClose}) {
-    const [minutes, setMinutes] = useState('10');
+function UndoDialog({path, changes, session, onChoose, onDone, onClose}) {
+    const [age, setAge] = useState('10');
     const [plan, setPlan] = useState(null);
     const [result, setResult] = useState(null);
     const [split, setSplit] = useState(null);
     const action = useAction();
     async function submit() {
         if (!plan) {
-            setPlan(await findPlan(undoPath(path), {split, ...session ? {session, since: Math.round(Date.now() - minutes * 60_000)} : changes}));
+            setPlan(await findPlan(undoPath(path), {split, ...session ? {session, since: Date.now() - parseAge(age)} : changes}));
             return;
         }
         // The zxids of the preview keep later changes of the same author out.
@@ -138,10 +156,10 @@ function UndoDialog({path, changes, session, onDone, onClose}) {
         }
     };
     return h(Dialog, {
-        title, submit: plan ? 'Undo' : 'Preview', isDangerous: Boolean(plan), isReady: plan ? plan.total > 0 : /^\d+(\.\d+)?$/.test(minutes),
+        title, submit: plan ? 'Undo' : 'Preview', isDangerous: Boolean(plan), isReady: plan ? plan.total > 0 : parseAge(age) != null,
         canStop: Boolean(plan), action: cancelling(action, path, plan), onSubmit: submit, onClose,
     },
-    session && h(Field, {label: 'In the last minutes', value: minutes, onChange: change(value => setMinutes(value.trim()))}),
+    session && h(Field, {label: 'In the last minutes', hint: `For example ${AGE_EXAMPLES}.`, value: age, onChange: change(setAge)}),
     (split || (plan?.multis > 0 && plan.totalConflicts > 0)) && [
         h('p', 'A multi is undone whole or not at all. Allow the following if its changes are independent, as in a deleteall.'),
         h(Check, {label: 'Allow a multi to be partly undone', checked: Boolean(split), onChange: change(isOn => setSplit(isOn || null))}),
@@ -149,6 +167,7 @@ function UndoDialog({path, changes, session, onDone, onClose}) {
     plan && [
         h('p', {role: 'status'}, `${plural(plan.total, 'change')} to take back the zxids ${plan.first} to ${plan.last}. The changes of others stay.`),
         plan.isBehind && h(Behind),
+        !action.isBusy && h(PartialActions, {plan, onChoose}),
         h(Steps, {plan}),
         h(Conflicts, {plan}),
         h(Caveats, {plan}),
@@ -168,7 +187,7 @@ function RestoreDialog({path, onDone, onClose}) {
     const isZxid = /^0x[0-9a-f]+$/.test(text);
     async function submit() {
         if (!plan) {
-            setPlan(await findPlan(restorePath(path), {at: isZxid ? `0x${(BigInt(text) - 1n).toString(16)}` : Math.round(Date.now() - text * 60_000)}));
+            setPlan(await findPlan(restorePath(path), {at: isZxid ? `0x${(BigInt(text) - 1n).toString(16)}` : Date.now() - parseAge(text)}));
             return;
         }
         const done = await slowly('POST', restorePath(path), {at: plan.zxid, seen: plan.seen, member: plan.member}).catch(error => {
@@ -179,7 +198,7 @@ function RestoreDialog({path, onDone, onClose}) {
         announce(`Restored ${path} with ${plural(done.total, 'change')}.`);
         onClose();
     }
-    const isReady = plan ? plan.total > 0 : isZxid || /^\d+(\.\d+)?$/.test(text);
+    const isReady = plan ? plan.total > 0 : isZxid || parseAge(text) != null;
     const change = value => {
         if (!action.isBusy) {
             setMoment(value);
@@ -188,11 +207,13 @@ function RestoreDialog({path, onDone, onClose}) {
     };
     const running = {canStop: Boolean(plan), action: cancelling(action, path, plan), onSubmit: submit};
     return h(Dialog, {title: `Restore ${path}`, submit: plan ? 'Restore' : 'Preview', isDangerous: Boolean(plan), isReady, ...running, onClose},
-        h(Field, {label: 'Minutes ago, or the zxid of the first change to undo', value: moment, onChange: change}),
+        h(Field, {label: 'Minutes ago, or the zxid of the first change to undo', hint: `For example ${AGE_EXAMPLES}, or 0x1a.`, value: moment, onChange: change}),
         plan && h('p', {role: 'status'}, `${plural(plan.total, 'change')} to reach the state at zxid ${plan.zxid}.`,
             plan.counts.delete > 0 && ` This deletes ${plural(plan.counts.delete, 'newer znode')}.`),
         plan?.isBehind && h(Behind),
-        plan?.splits && h(Notice, {level: 'warning'}, `This time is inside an action of one client. To undo all of it, enter ${plan.splits.zxid}.`),
+        plan?.splits && h(Notice, {level: 'warning'},
+            h('p', `This is inside an action of one client, so ${plural(plan.splits.count, 'change')} of it will stay.`),
+            h('button.small', {type: 'button', onClick: () => change(plan.splits.zxid)}, 'Include the whole action')),
         plan?.deletesRoot && h(Notice, {level: 'warning'}, `${path} did not exist then, so the restore deletes it.`),
         plan && h(MissingMemory, {plan}),
         plan && h(Steps, {plan}),
@@ -219,7 +240,7 @@ function Change({change, onPutBack, onUndo, onUndoSession}) {
         h('div.tools',
             isAdmin && cause === 'request' && h('button.small', {onClick: () => onUndo({path: multiSize ? '/' : group?.within ?? change.path, changes})}, 'Undo'),
             isAdmin && cause === 'request' && session && h('button.small', {onClick: () => onUndoSession(session)}, 'Undo its session'),
-            isOperator && !group && !multiSize && before && h('button.small', {onClick: () => onPutBack(change)}, 'Revert this znode')));
+            isOperator && isWritable(change.path) && !group && !multiSize && before && h('button.small', {onClick: () => onPutBack(change)}, 'Revert this znode')));
 }
 
 export function HistoryPage({query: given}) {
@@ -232,14 +253,16 @@ export function HistoryPage({query: given}) {
     const [restored, setRestored] = useState(null);
     const [undone, setUndone] = useState(null);
     const actions = {onPutBack: setChosen, onUndo: setUndone, onUndoSession: session => setUndone({path, session})};
-    const until = useMemo(() => minutes > 0 ? Math.round(Date.now() - minutes * 60_000) : null, [minutes]);
-    const isValid = path.startsWith('/');
+    const age = minutes ? parseAge(minutes) : 0;
+    const until = useMemo(() => age > 0 ? Date.now() - age : null, [age, useRepeats()]);
+    const problem = !path.startsWith('/') ? 'Enter a path that starts with a slash. It may belong to a deleted znode.'
+        : age == null && `“${minutes}” is not an age. Enter one such as ${AGE_EXAMPLES}.`;
+    const isValid = !problem;
     const who = whole && by ? {author: by} : {by};
     const answer = useAnswer(isValid ? historyPath(path) : null, {subtree, group: each ? null : true, op, ...who, until, before, limit: PAGE_ROWS});
     const submit = event => {
         event.preventDefault();
-        const query = Object.fromEntries(Object.entries(form).map(([name, value]) => [name, value || null]));
-        return href('history', query) === location.hash ? answer.reload() : go('history', query);
+        go('history', Object.fromEntries(Object.entries(form).map(([name, value]) => [name, value || null])));
     };
     const set = name => value => setForm({...form, [name]: value});
     return [
@@ -248,13 +271,13 @@ export function HistoryPage({query: given}) {
             h(Field, {label: 'Kind of change', tag: 'select', value: form.op, onChange: set('op')},
                 [['', 'any'], ...Object.entries(VERBS)].map(([value, text]) => h('option', {value}, text))),
             h(Field, {label: 'User, address or session', value: form.by, onChange: set('by')}),
-            h(Field, {label: 'At least minutes ago', value: form.minutes, onChange: set('minutes')}),
+            h(Field, {label: 'At least minutes ago', placeholder: AGE_EXAMPLES, value: form.minutes, onChange: set('minutes')}),
             h(Check, {label: 'Only this exact user or address', checked: form.whole, onChange: set('whole')}),
             h(Check, {label: 'Include descendants', checked: form.subtree, onChange: set('subtree')}),
             h(Check, {label: 'An entry for each znode', checked: form.each, onChange: set('each')}),
             h('button.primary', 'Show the history'),
-            isOperator && isValid && path !== '/' && h('button', {type: 'button', onClick: () => setRestored({path})}, 'Restore the subtree')),
-        !isValid && h(Notice, 'Enter a path that starts with a slash. It may belong to a deleted znode.'),
+            isOperator && isValid && isRestorable(path) && h('button', {type: 'button', onClick: () => setRestored({path})}, 'Restore the subtree')),
+        problem && h(Notice, problem),
         isValid && h(Card, {title: answer.data ? plural(answer.data.changes.length, 'change') : 'Changes', tools: h(Reload, {answer})},
             h(Loaded, {answer}, ({changes, sinceMillis, limitedBy, isGap, isBehind, reason, next}) => [
                 isBehind && h(Behind),
@@ -266,7 +289,7 @@ export function HistoryPage({query: given}) {
                     h(isGap ? 'b' : 'span.muted', 'The history reaches back to ', h(Time, {at: sinceMillis}), limitedBy === 'start' ? '.' : `; ${reason}.`)),
             ])),
         restored && h(RestoreDialog, {...restored, onDone: answer.reload, onClose: () => setRestored(null)}),
-        undone && h(UndoDialog, {...undone, onDone: answer.reload, onClose: () => setUndone(null)}),
+        undone && h(UndoDialog, {key: JSON.stringify(undone), ...undone, onChoose: setUndone, onDone: answer.reload, onClose: () => setUndone(null)}),
         chosen && h(PutBackDialog, {change: chosen, onDone: answer.reload, onClose: () => setChosen(null)}),
     ];
 }

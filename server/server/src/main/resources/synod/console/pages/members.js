@@ -1,6 +1,6 @@
 // The servers of the ensemble, and changes of them.
 import {h, useState} from '../core/view.js';
-import {capital, count, NONE} from '../core/format.js';
+import {capital, count, moment, NONE} from '../core/format.js';
 import {live} from '../core/live.js';
 import {useRole} from '../core/roles.js';
 import {Badge, Card, Figures, Notice, Table} from '../ui/parts.js';
@@ -16,6 +16,9 @@ export const serversOf = ({members, ensemble, server}) => members?.servers ?? en
 }));
 
 export function MemberState({server}) {
+    if (live.use(state => state.failure != null)) {
+        return h(Badge, 'unknown');
+    }
     const isAlone = live.value.now.server.leader == null && stateOf(server) === 'follower';
     const state = isAlone ? 'looking' : stateOf(server);
     const isFailed = !server.is_connected || ['unreachable', 'cannot write', 'out of space'].includes(state);
@@ -33,33 +36,33 @@ function Actions({server, onChoose}) {
 }
 
 export function MembersPage({query}) {
-    const {now} = live.use();
+    const {now, failure, receivedAt} = live.use();
     const {members, ensemble, server: shown} = now;
     const [change, setChange] = useState(null);
     const [isBalancing, setBalancing] = useState(false);
     const {isOperator, isAdmin} = useRole();
     const servers = serversOf(now);
-    const mayChange = members != null && !query.member;
+    const mayChange = members != null && !query.member && !failure;
     const releases = new Set(servers.map(server => server.release).filter(Boolean));
     const columns = [
         ['Server', server => h('b', `Server ${server.id}`), 'main'],
         ['Role', server => server.role],
         ['State', server => h(MemberState, {server})],
-        ['Lag', server => count(server.is_leader ? 0 : server.behind), 'number'],
+        ['Lag', server => failure ? NONE : count(server.is_leader ? 0 : server.behind), 'number'],
         ['Release', server => server.release ?? NONE],
         ['Address', server => h('span.mono', server.line?.replace(/:(participant|observer)/, '') ?? NONE)],
         isOperator && mayChange && ['Actions', server => h(Actions, {server, onChoose: setChange}), 'wide'],
     ];
     const tools = [
-        isAdmin && ensemble.ids.length > 1 && h('button', {onClick: () => setBalancing(true)}, 'Balance clients'),
+        isAdmin && !failure && ensemble.ids.length > 1 && h('button', {onClick: () => setBalancing(true)}, 'Balance clients'),
         isAdmin && mayChange && h('button', {onClick: () => setChange({verb: 'add'})}, 'Add a server'),
     ];
     return [
         h(Figures, {
             rows: [
-                ['Leader', shown.leader == null ? 'None' : `Server ${shown.leader}`],
+                ['Leader', failure ? 'Unknown' : shown.leader == null ? 'None' : `Server ${shown.leader}`],
                 ['Voters', count(ensemble.voters)],
-                ['Failures tolerated', ensemble.mayFail == null ? NONE : count(Math.max(0, ensemble.mayFail))],
+                ['Failures tolerated', failure || ensemble.mayFail == null ? NONE : count(Math.max(0, ensemble.mayFail))],
                 ['Protocol', shown.protocol === 'zab' ? 'ZAB' : 'Multi-Paxos'],
             ],
         }),
@@ -69,7 +72,7 @@ export function MembersPage({query}) {
         servers.filter(server => server.has_new_file).map(server => h(Notice, {level: 'warning'},
             `The zoo.cfg of server ${server.id} lists other servers. The members change when all voters have been restarted with the same list.`,
             h('pre.command', server.file.join('\n')))),
-        h(Card, {title: `Servers, as server ${shown.id} sees them`, tools},
+        h(Card, {title: `Servers, as server ${shown.id} ${failure ? `saw them at ${moment(receivedAt)}` : 'sees them'}`, tools},
             h(Table, {columns, rows: servers, keyOf: server => server.id}),
             h('p.muted', members == null ? 'This ensemble uses ZAB: change its servers with reconfig.'
                 : query.member ? 'To change the members, select the server that serves this console.'

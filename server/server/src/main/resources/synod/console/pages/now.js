@@ -13,12 +13,12 @@ import {MemberState, serversOf} from './members.js';
 /** Servers report their progress about once a second, so each seems a little behind under load. */
 const NOTABLE_ENTRIES = 1_000;
 
-function MemberCard({server, now}) {
+function MemberCard({server, now, isKnown}) {
     const isShown = server.id === now.server.id;
-    return h('li.card.member', {class: server.is_leader && 'leader'},
+    return h('li.card.member', {class: isKnown && server.is_leader && 'leader'},
         h('div.card-head', h('h2', `Server ${server.id}`), h(MemberState, {server})),
         h('p.muted', [server.role, server.line?.replace(/:\d+:(participant|observer).*/, '')].filter(Boolean).join(' at ')),
-        h('p.muted', isShown
+        isKnown && h('p.muted', isShown
             ? `Shown here. Up for ${span(now.timeMillis - now.server.startedMillis)}.`
             : !server.is_connected || stateOf(server) === 'unreachable' ? 'Check its process and its network.'
             : server.behind >= NOTABLE_ENTRIES ? `${count(server.behind)} entries behind.` : server.behind != null && 'Up to date.'));
@@ -29,10 +29,14 @@ const dataFigure = ({dataBytes, dataMemoryBytes, dataLimitBytes}) => dataLimitBy
     ? ['Data in memory', bytes(dataMemoryBytes), `${percent(dataMemoryBytes / dataLimitBytes)} of the limit, ${bytes(dataLimitBytes).replace(' ', '\u00a0')}`]
     : ['Data', bytes(dataBytes), 'ensemble-wide'];
 
+const sessionsFigure = ({sessions, lockSessions}) => lockSessions > 0
+    ? ['Sessions', count(sessions + lockSessions), `ensemble-wide, ${count(lockSessions)} of the lock service`]
+    : ['Sessions', count(sessions), 'ensemble-wide'];
+
 const runbook = alert => h(SiteLink, {page: `operate/alerts.html#${alert.toLowerCase()}`}, h('code', alert));
 
 export function NowPage() {
-    const {now, events} = live.use();
+    const {now, events, failure} = live.use();
     const {server, current} = now;
     const answers = others.use();
     const {items, unchecked} = attentionOf(now, answers);
@@ -47,12 +51,12 @@ export function NowPage() {
             h('div.stack', items.map(item => h(Notice, {level: item.level}, h('strong', item.text), ' ', item.advice,
                 h('p', `Reported by ${serverList(item.servers)}.`, item.alert && [' Alert ', runbook(item.alert), '.']))))),
         failed.length > 0 && h('p.muted', `The alerts of ${serverList(failed)} are unknown. ${answers[failed[0]].error.message}`),
-        h('ul.members', serversOf(now).map(each => h(MemberCard, {key: each.id, server: each, now}))),
+        h('ul.members', serversOf(now).map(each => h(MemberCard, {key: each.id, server: each, now, isKnown: !failure}))),
         h(Figures, {
             rows: [
                 ['Requests', rate(sum(load => load.current?.ops)), summed],
                 ['Latency, p99', millis(current?.p99Millis), here],
-                ['Sessions', count(server.sessions), 'ensemble-wide'],
+                sessionsFigure(server),
                 ['Watches', count(sum(load => load.server.watches)), summed],
                 ['Znodes', count(server.znodes), 'ensemble-wide'],
                 dataFigure(server),

@@ -109,6 +109,9 @@ function Limits() {
     return limits.length > 0 && h(Card, {title: 'Client rate limits on this server'}, h(Table, {columns, rows: limits}));
 }
 
+const LockServiceNote = () => live.use(state => state.now?.server.lockSessions > 0)
+    && h('p.muted', 'This page leaves out the clients of the lock service. Sessions lists them.');
+
 export const TrafficPage = ({query}) => [
     h(Servers),
     h('div.columns',
@@ -116,6 +119,7 @@ export const TrafficPage = ({query}) => [
         h(Chart, {title: 'Latency, p99', format: millis, lines: [['Reads', 'readP99Millis'], ['Writes', 'writeP99Millis']]})),
     // The key makes the list load again, because both scopes have the same arguments.
     h(Top, {key: query.scope, query}),
+    h(LockServiceNote),
     h(Operations),
     !query.member && h(Limits),
 ];

@@ -45,7 +45,7 @@ function Search() {
     const submit = event => {
         event.preventDefault();
         const text = input.current.value.trim();
-        go('data', text.startsWith('/') ? {path: text.replace(/(.)\/+$/, '$1')} : {find: text});
+        go('data', text.startsWith('/') ? {path: text.replace(/(.)\/+$/, '$1'), typed: text} : {find: text});
         document.querySelector('main').focus();
     };
     return h('form.search', {role: 'search', onSubmit: submit},
@@ -76,6 +76,21 @@ function Age() {
     return receivedAt && (failure || age > 3_000 ? h('span.age.old', `${span(age)} old`) : h('span.age', 'Live'));
 }
 
+const isLoopback = host => /^(localhost|127\.[\d.]+|\[::1])$/.test(host);
+
+/** Leads to the same page at the other servers. */
+function OtherConsoles() {
+    const consoles = live.use(state => state.consoles);
+    const {page, query} = route.use();
+    const link = ({id, url}) => {
+        const target = new URL(href(page, {...query, member: null}), url);
+        // Such members share the machine of this server, whatever the browser calls it.
+        target.hostname = isLoopback(target.hostname) ? location.hostname : target.hostname;
+        return h('a.button', {href: target.href}, `Server ${id}`);
+    };
+    return consoles.length > 0 && h('p.tools', 'Open another console, which needs its own login:', consoles.map(link));
+}
+
 /** Says in words what is wrong. The first page also says it if all is well. */
 function Verdict({isLarge}) {
     const found = useVerdict();
@@ -84,7 +99,8 @@ function Verdict({isLarge}) {
         document.querySelector('main').classList.toggle('is-stale', Boolean(found?.isStale));
     });
     return h('div.verdict', {role: 'status', class: isLarge && 'large'},
-        found && (isLarge || level !== 'ok') && h(Notice, {level}, h('strong', found.title), ' ', h('span', found.text)));
+        found && (isLarge || level !== 'ok') && h(Notice, {level}, h('strong', found.title), ' ', h('span', found.text),
+            found.isStale && h(OtherConsoles)));
 }
 
 /** A server of another release may lack fields that a page needs. Then only this page fails, and it says so. */

@@ -95,7 +95,7 @@ final class ConsoleClientsIT {
             tab.go("sessions?id=" + id);
             tab.awaitText("End session");
             tab.go("sessions?match=" + id);
-            tab.awaitText("1 connected session");
+            tab.awaitText("1 connected ZooKeeper session");
             endInConsole(tab, "/held");
             await("the refusal").until(() -> !stuck.getState().isConnected());
 

@@ -136,7 +136,7 @@ final class ConsoleEnsembleIT {
             tab.awaitText("No matching requests in this period.");
 
             tab.go("sessions");
-            assertThat(tab.text()).contains("2 connected sessions on all servers");
+            assertThat(tab.text()).contains("2 connected ZooKeeper sessions on all servers");
             assertThat(tab.texts("td[data-label=Server]")).containsExactlyInAnyOrder("2", "3");
             photograph(tab, "sessions-of-all");
             assertThat(tab.list(withModule("core/session-story.js", """
@@ -161,7 +161,7 @@ final class ConsoleEnsembleIT {
             tab.awaitText("Server 3 is unreachable.");
             tab.go("sessions");
             assertThat(tab.text())
-                    .contains("1 connected session on the servers that answer", "No answer from server 3");
+                    .contains("1 connected ZooKeeper session on the servers that answer", "No answer from server 3");
             photograph(tab, "sessions-of-some");
             cluster.servers().get(2).resume();
         }
@@ -293,6 +293,49 @@ final class ConsoleEnsembleIT {
             tab.confirm("Remove");
             tab.awaitText("Server 3 is not needed any more");
             assertThat(config(client)).contains("server.1=", "server.2=").doesNotContain("server.3=");
+        }
+    }
+
+    @Test
+    void pageOfADeadServerLeadsToAnotherWhichRemovesAndAddsIt() throws Exception {
+        try (ConsoleTab tab = ConsoleTab.start(folder);
+                ConsoleServers servers = new ConsoleServers(folder, 3)) {
+            ServerProcess leader = servers.cluster().awaitLeader();
+            ServerProcess other = servers.cluster().awaitFollower();
+            String token = servers.token("ops", AdminRole.ADMIN);
+            servers.logIn(tab, leader);
+            tab.go("members");
+            tab.await("[...document.querySelectorAll('.table .badge')].map(each => each.textContent).sort().join() === 'follower,follower,leader'");
+
+            leader.kill();
+            awaitVerdict(tab, "No contact with the server since");
+            assertThat(tab.texts(".table .badge")).containsExactly("unknown", "unknown", "unknown");
+            assertThat(tab.texts(".figures dd")).startsWith("Unknown");
+            assertThat(tab.texts("main button")).isEmpty();
+            photograph(tab, "members-without-contact");
+            tab.go("now");
+            assertThat(tab.texts(".member.leader")).isEmpty();
+            photograph(tab, "now-without-contact");
+
+            tab.go("members");
+            tab.click("Server " + other.id());
+            tab.fill("Or enter a token", token);
+            tab.press("Enter");
+            tab.awaitText("Servers, as server " + other.id() + " sees them");
+            awaitVerdict(tab, "2 of 3 vote, none may fail. Server");
+            try (ZooKeeper client = Clients.connect(other.address(), 60_000, event -> {})) {
+                tab.click("Remove: server " + leader.id());
+                tab.confirm("Remove");
+                tab.awaitText("is not needed any more");
+                assertThat(config(client)).doesNotContain("server." + leader.id() + "=");
+
+                leader.start();
+                tab.click("Add a server");
+                tab.fill("New server entry", servers.cluster().serverLines(leader.id()).getFirst());
+                tab.confirm("Add");
+                tab.awaitText("The members have changed.");
+                assertThat(config(client)).containsPattern("server." + leader.id() + "=.*:participant");
+            }
         }
     }
 
