@@ -52,8 +52,17 @@ final class OverviewApiTest extends ApiTestCase {
                 .contains("{\"key\":\"tickTime\",\"value\":\"1500\",\"changed\":true}")
                 .doesNotContain("hunter2", "InIHSb7y");
         assertThat(ok(server, viewer, "GET locks").body()).contains("\"locks\":[]");
-        for (String route :
-                List.of("now", "events", "settings", "top", "sessions", "lock-sessions", "locks", "guards", "backups", "history/")) {
+        for (String route : List.of(
+                "now",
+                "events",
+                "settings",
+                "top",
+                "sessions",
+                "lock-sessions",
+                "locks",
+                "guards",
+                "backups",
+                "history/")) {
             assertThat(ask(server, "Accept: */*", "GET " + route).status()).isEqualTo(401);
         }
     }

@@ -32,7 +32,8 @@ import synod.server.http.AdminTokens;
             "Run it on the server's host, as the owner of the data directory. The link",
             "expires after 15 minutes, and the browser session after 8 hours. To end the",
             "session earlier, run synod token revoke NAME@console, which ends all sessions",
-            "of that name. A server keeps the last " + AdminTokens.MAX_WITH_ONE_NAME + " links or sessions of each name.",
+            "of that name. A server keeps the last " + AdminTokens.MAX_WITH_ONE_NAME
+                    + " links or sessions of each name.",
             "",
             "The console shows all servers, because they accept the session's token too.",
             "With ZAB they do not: copy the admin-tokens file to them, or log in with a",

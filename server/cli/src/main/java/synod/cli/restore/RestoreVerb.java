@@ -188,7 +188,8 @@ public final class RestoreVerb implements Callable<Integer> {
         if (plan.has("splits")) {
             JsonPart action = plan.at("splits");
             context.err()
-                    .line("synod: warning: this " + (moment.millis().isPresent() ? "time" : "zxid") + " is inside an action of one client, so its first "
+                    .line("synod: warning: this " + (moment.millis().isPresent() ? "time" : "zxid")
+                            + " is inside an action of one client, so its first "
                             + (action.number("count") == 1 ? "change" : action.number("count") + " changes")
                             + " (" + action.shown("op") + ", from " + time(action.number("timeMillis"))
                             + ") will not be undone. To undo all of it, use --before " + action.shown("zxid"));

@@ -187,7 +187,9 @@ public final class UndoVerb implements Callable<Integer> {
         listAuthors(plan);
         for (JsonPart action : plan.at("partialActions").list()) {
             context.warn("this covers only " + HumanText.count(action.number("selected")) + " of the "
-                    + HumanText.count(action.number("count")) + " changes of one action. To undo all of it, run synod undo " + quoted(HumanText.inline(action.shown("within"))) + " --change " + range(action));
+                    + HumanText.count(action.number("count"))
+                    + " changes of one action. To undo all of it, run synod undo "
+                    + quoted(HumanText.inline(action.shown("within"))) + " --change " + range(action));
         }
         for (String parent : plan.at("changedAcls").texts()) {
             context.warn("znodes come back below " + HumanText.inline(parent)

@@ -153,7 +153,8 @@ public final class ExpireVerb implements Callable<Integer> {
     private static void printLockDelay(JsonPart session, PrintWriter out) {
         long millis = session.at("lockDelayMillis").number(0);
         if (millis > 0) {
-            out.println("Its locks are free only after a further lock delay of up to " + HumanText.duration(millis) + ".");
+            out.println(
+                    "Its locks are free only after a further lock delay of up to " + HumanText.duration(millis) + ".");
         }
     }
 

@@ -54,7 +54,15 @@ public final class SessionsVerb implements Callable<Integer> {
 
     /** The fields that only one kind of session has. They are null for the other, so that one filter reads both kinds. */
     private static final List<String> OF_ONE_SERVICE = List.of(
-            "port", "connectedMillis", "silentMillis", "outstanding", "ephemerals", "watches", "label", "state", "locks");
+            "port",
+            "connectedMillis",
+            "silentMillis",
+            "outstanding",
+            "ephemerals",
+            "watches",
+            "label",
+            "state",
+            "locks");
 
     // Picocli sets it before call() is called.
     @Spec
@@ -128,7 +136,8 @@ public final class SessionsVerb implements Callable<Integer> {
     private boolean fetchOfLocks(AdminClient client, JsonPart state, List<Row> rows) throws InterruptedException {
         if (!state.has("lockSessions")) {
             if (state.flag("hasLocks")) {
-                warn("the sessions of the lock service are missing, because this server cannot list them: see synod locks");
+                warn(
+                        "the sessions of the lock service are missing, because this server cannot list them: see synod locks");
             }
             return true;
         }
@@ -165,7 +174,8 @@ public final class SessionsVerb implements Callable<Integer> {
                 return true;
             }
             if (left <= 0 || sessions.isEmpty()) {
-                warn((member == null ? "the lock service" : "server " + member) + " has " + page.shown("total") + " sessions: raise --limit, or use --filter");
+                warn((member == null ? "the lock service" : "server " + member) + " has " + page.shown("total")
+                        + " sessions: raise --limit, or use --filter");
                 return false;
             }
             arguments.put("after", page.shown("next"));
@@ -225,7 +235,8 @@ public final class SessionsVerb implements Callable<Integer> {
         Table locks = isEnded
                 ? new Table("LOCK SESSION", "ENDED", "CLIENT", "REASON", "LABEL")
                 : new Table("LOCK SESSION", "STATE", "CLIENT", "LEASE", "LOCKS", "IDENTITY", "LABEL");
-        ofLocks.forEach(row -> locks.add(lockCells(row).stream().map(HumanText::inline).toList()));
+        ofLocks.forEach(
+                row -> locks.add(lockCells(row).stream().map(HumanText::inline).toList()));
         List<String> lines = new ArrayList<>(rows.isEmpty() ? List.of() : table.lines());
         if (!ofLocks.isEmpty()) {
             lines.addAll(rows.isEmpty() ? List.of() : List.of(""));
@@ -270,7 +281,8 @@ public final class SessionsVerb implements Callable<Integer> {
     private List<String> lockCells(Row row) {
         JsonPart session = row.session;
         if (isEnded) {
-            return Stream.concat(cells(row).stream(), Stream.of(session.shown("label"))).toList();
+            return Stream.concat(cells(row).stream(), Stream.of(session.shown("label")))
+                    .toList();
         }
         return List.of(
                 session.shown("id"),

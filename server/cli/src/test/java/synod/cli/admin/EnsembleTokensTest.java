@@ -340,7 +340,8 @@ final class EnsembleTokensTest {
         startAll(3);
         Http first = logIn(1);
         Http colleague = logIn(1);
-        assertThat(List.of(statusAt(first, 2), statusAt(first, 3), statusAt(colleague, 2))).containsOnly(200);
+        assertThat(List.of(statusAt(first, 2), statusAt(first, 3), statusAt(colleague, 2)))
+                .containsOnly(200);
         assertThat(ok(at(2, "token status"))).containsPattern("ann@console +admin +ensemble +valid until");
         assertThat(doctor(" --auth-file " + folder.resolve("super"))).doesNotContain("different-tokens");
         ok(at(3, "token revoke ann@console"));

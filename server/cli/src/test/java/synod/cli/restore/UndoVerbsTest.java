@@ -174,7 +174,11 @@ final class UndoVerbsTest {
 
         assertThat(run(server, SUPER, UndoVerb::new, "/prod/a --change " + JsonText.hex(first + 2)))
                 .contains("only 2" + offer);
-        assertThat(run(server, SUPER, UndoVerb::new, "/prod/b --session " + JsonText.hex(client.sessionId()) + " --op delete"))
+        assertThat(run(
+                        server,
+                        SUPER,
+                        UndoVerb::new,
+                        "/prod/b --session " + JsonText.hex(client.sessionId()) + " --op delete"))
                 .contains("only 1" + offer);
         assertThat(run(server, SUPER, RestoreVerb::new, "/prod --before " + JsonText.hex(first + 3)))
                 .contains("this zxid is inside an action", "use --before " + JsonText.hex(first));

@@ -196,7 +196,8 @@ final class StuckClientsTest {
             Outcome expired = run(AdminRole.ADMIN, "expire " + holder.group(1) + " --apply");
             assertThat(expired.out).contains("(report)", "  /job", "has ended");
             assertThat(run(AdminRole.ADMIN, "sessions --ended").out)
-                    .containsPattern("(?m)^" + holder.group(1) + " .* 127.0.0.1 +an admin had asked for its end +report")
+                    .containsPattern(
+                            "(?m)^" + holder.group(1) + " .* 127.0.0.1 +an admin had asked for its end +report")
                     .contains("closed by the client");
             assertThat(lock.isHeld()).isFalse();
             assertThat(run(AdminRole.VIEWER, "locks").out).isEqualTo("No lock is in use.\n");
@@ -212,9 +213,11 @@ final class StuckClientsTest {
         LockClientSettings settings = LockClientSettings.of("127.0.0.1:" + port);
         try (LockClient holder = LockClient.connect(settings.withLabel("nightly"));
                 LockClient idle = LockClient.connect(settings.withLabel("private"));
-                HeldLock lock = holder.acquire("job", LockOptions.EXCLUSIVE.withLockDelay(Duration.ofSeconds(40)), null).orElseThrow()) {
+                HeldLock lock = holder.acquire("job", LockOptions.EXCLUSIVE.withLockDelay(Duration.ofSeconds(40)), null)
+                        .orElseThrow()) {
             long id = holder.locks().locks().getFirst().holders().getFirst().session();
-            assertThat(await("the first state").until(() -> run(AdminRole.VIEWER, "sessions").out, text -> text.contains("LOCK SESSION")))
+            assertThat(await("the first state")
+                            .until(() -> run(AdminRole.VIEWER, "sessions").out, text -> text.contains("LOCK SESSION")))
                     .containsPattern("(?m)^0x\\w+ +1 +127.0.0.1:")
                     .containsPattern("(?m)^" + id + " +open +127.0.0.1 +12 s +1 .* nightly")
                     .doesNotContain("private");
@@ -224,12 +227,15 @@ final class StuckClientsTest {
                     .anyMatch(line -> line.contains("\"service\":\"locks\"") && line.contains("private"));
             assertThat(run(AdminRole.VIEWER, "sessions --limit 1").err).contains("the lock service has");
             assertThat(run(AdminRole.VIEWER, "sessions --filter 10.9.").out).isEqualTo("No sessions.\n");
-            assertThat(CommandRun.of(List.of("session", Long.toString(id), "--server", servers.address(1))).text()).contains("only ZooKeeper sessions");
+            assertThat(CommandRun.of(List.of("session", Long.toString(id), "--server", servers.address(1)))
+                            .text())
+                    .contains("only ZooKeeper sessions");
 
             assertThat(run(AdminRole.VIEWER, "locks --json").out.lines())
                     .satisfiesExactly(
                             line -> assertThat(line).contains("/job", "\"service\":\"locks\""),
-                            line -> assertThat(line).containsPattern("/report.*\"zookeeper\".*\"holders\":.*worker-1.*\"queue\":\\[]"));
+                            line -> assertThat(line)
+                                    .containsPattern("/report.*\"zookeeper\".*\"holders\":.*worker-1.*\"queue\":\\[]"));
             assertThat(run(AdminRole.VIEWER, "expire --dry-run " + id).out).contains("lock delay of up to 40 s");
         }
     }

@@ -187,7 +187,8 @@ final class EndSessionRoute {
         boolean isPossible = node.supports(Capability.SERVICES);
         if (isPossible && target.state(node) != State.OPEN) {
             if (checks > 0) {
-                overview.reportRevocation("session " + target.text() + (target.isOfLocks ? " of the lock service" : ""));
+                overview.reportRevocation(
+                        "session " + target.text() + (target.isOfLocks ? " of the lock service" : ""));
             }
             call.answer(json(target, node));
             return;

@@ -107,7 +107,8 @@ public final class LocksFeature implements Feature {
         @Override
         public List<Route> routes(AdminPort port) {
             LockRoute locks = new LockRoute(port.api().work());
-            LockSessionRoute sessions = new LockSessionRoute(port.api().work(), context.node().sessionHistory());
+            LockSessionRoute sessions =
+                    new LockSessionRoute(port.api().work(), context.node().sessionHistory());
             return List.of(
                     Route.of(
                                     "/api/v1/lock-sessions ended=false match=10.0. after=0 limit=100",

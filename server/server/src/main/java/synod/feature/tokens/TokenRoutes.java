@@ -156,8 +156,9 @@ final class TokenRoutes {
                     .map(AdminTokens.Entry::stored)
                     .toList();
             if (inFile.size() > AdminTokens.MAX_WITH_ONE_NAME) {
-                throw new IllegalArgumentException("the token file of this server has more than " + AdminTokens.MAX_WITH_ONE_NAME
-                        + " lines for " + name + ": remove them with synod token delete");
+                throw new IllegalArgumentException(
+                        "the token file of this server has more than " + AdminTokens.MAX_WITH_ONE_NAME + " lines for "
+                                + name + ": remove them with synod token delete");
             }
             submit(
                     call,

@@ -29,7 +29,9 @@ record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
             SelectedAuthors authors = new SelectedAuthors();
             ChangeSelection selection = new ChangeSelection(query, view, authors);
             authors.addTo(answer);
-            answer.with("partialActions", selection.partialActions(view).stream().map(UndoRoute::json).toList());
+            answer.with(
+                    "partialActions",
+                    selection.partialActions(view).stream().map(UndoRoute::json).toList());
             try (Revert revert =
                     new Revert(selection, view, run, history.files().scratch(), settings)) {
                 RestoreSummary summary = revert.plan();

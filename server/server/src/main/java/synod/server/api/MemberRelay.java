@@ -77,7 +77,8 @@ public final class MemberRelay {
     String knownUrlOf(int member) {
         MemberAdminPort port = ports.apply(member);
         // The event loop cannot resolve a name, so only the usual spellings count as loopback.
-        boolean isKnown = port != null && port.obstacle(LOOPBACK.matcher(port.host()).matches()) == null;
+        boolean isKnown =
+                port != null && port.obstacle(LOOPBACK.matcher(port.host()).matches()) == null;
         return port == null || !isKnown ? null : (tls == null ? "http://" : "https://") + port.address() + "/";
     }
 

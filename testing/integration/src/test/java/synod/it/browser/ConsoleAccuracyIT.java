@@ -145,7 +145,8 @@ final class ConsoleAccuracyIT {
             assertThat(tab.text()).contains("2 sessions of the lock service", "nightly report", "standby");
             photograph("sessions-of-both-kinds");
 
-            tab.value("[...document.querySelectorAll('tr')].find(row => row.textContent.includes('nightly')).querySelector('button').click()");
+            tab.value(
+                    "[...document.querySelectorAll('tr')].find(row => row.textContent.includes('nightly')).querySelector('button').click()");
             tab.awaitText("Its locks stay for 44 s");
             photograph("end-session-with-delay");
             tab.confirm("End the session");
@@ -177,7 +178,8 @@ final class ConsoleAccuracyIT {
         tab.awaitText("/var/log/needle");
         client.delete("/one", -1);
         search("/one");
-        tab.await("document.querySelector('.znode [role=alert]') && !document.querySelector('pre.value, [data-path=\"/one\"]')");
+        tab.await(
+                "document.querySelector('.znode [role=alert]') && !document.querySelector('pre.value, [data-path=\"/one\"]')");
     }
 
     @Test
@@ -285,7 +287,9 @@ final class ConsoleAccuracyIT {
         photograph("history-with-a-bad-age");
 
         try (LockClient locks = lockClient("fenced")) {
-            locks.acquire("fenced", LockOptions.EXCLUSIVE.withFence(), null).orElseThrow().close();
+            locks.acquire("fenced", LockOptions.EXCLUSIVE.withFence(), null)
+                    .orElseThrow()
+                    .close();
             tab.go("history?path=/synod/fences/fenced");
             assertThat(tab.text()).contains("the lock service").doesNotContain("Revert", "Restore");
             tab.go("data?path=/synod/fences/fenced");
@@ -304,7 +308,8 @@ final class ConsoleAccuracyIT {
                     + copy.address(copy.first()) + " --auth-file " + auth;
             Commands.Outcome added = new Commands(folder, "").run("", add.split(" ", -1));
             assertThat(added.code()).as(added.err()).isZero();
-            String position = "0x" + Long.toHexString(client.setData("/prices", null, -1).getMzxid());
+            String position =
+                    "0x" + Long.toHexString(client.setData("/prices", null, -1).getMzxid());
 
             tab.go("mirrors");
             tab.awaitText(position);

@@ -305,7 +305,8 @@ final class ConsoleEnsembleIT {
             String token = servers.token("ops", AdminRole.ADMIN);
             servers.logIn(tab, leader);
             tab.go("members");
-            tab.await("[...document.querySelectorAll('.table .badge')].map(each => each.textContent).sort().join() === 'follower,follower,leader'");
+            tab.await(
+                    "[...document.querySelectorAll('.table .badge')].map(each => each.textContent).sort().join() === 'follower,follower,leader'");
 
             leader.kill();
             awaitVerdict(tab, "No contact with the server since");
@@ -331,7 +332,9 @@ final class ConsoleEnsembleIT {
 
                 leader.start();
                 tab.click("Add a server");
-                tab.fill("New server entry", servers.cluster().serverLines(leader.id()).getFirst());
+                tab.fill(
+                        "New server entry",
+                        servers.cluster().serverLines(leader.id()).getFirst());
                 tab.confirm("Add");
                 tab.awaitText("The members have changed.");
                 assertThat(config(client)).containsPattern("server." + leader.id() + "=.*:participant");

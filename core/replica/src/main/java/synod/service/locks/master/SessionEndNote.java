@@ -12,7 +12,12 @@ import synod.service.locks.state.LockObserver;
  * @param atMillis the time of the command, in milliseconds since 1970
  * @param address the IP address of the client; null if it is unknown
  */
-public record SessionEndNote(long session, long atMillis, LockObserver.End cause, @Nullable Bytes address, Bytes label) implements Note {
+public record SessionEndNote(
+        long session,
+        long atMillis,
+        LockObserver.End cause,
+        @Nullable Bytes address,
+        Bytes label) implements Note {
     @Override
     public LogLine logLine() {
         return LogLine.NONE;

@@ -104,6 +104,8 @@ public record LockSession(
     }
 
     private static boolean isAddress(Bytes principal) {
-        return principal.slice(0, Math.min(principal.length(), ADDRESS.length())).equals(ADDRESS);
+        return principal
+                .slice(0, Math.min(principal.length(), ADDRESS.length()))
+                .equals(ADDRESS);
     }
 }

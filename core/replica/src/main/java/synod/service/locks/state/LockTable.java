@@ -65,7 +65,8 @@ public final class LockTable implements StateMachine {
     LockTable(LockState state, LockFences fences) {
         this.state = state;
         this.fences = fences;
-        this.handover = new LockHandover(state, fences, session -> observer.onSessionEnded(session, LockObserver.End.HANDED_OVER));
+        this.handover = new LockHandover(
+                state, fences, session -> observer.onSessionEnded(session, LockObserver.End.HANDED_OVER));
     }
 
     /** Registers the receiver of all results and changes from now on. */

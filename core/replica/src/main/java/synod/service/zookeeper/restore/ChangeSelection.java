@@ -216,8 +216,10 @@ public final class ChangeSelection {
         history.scan(change -> {
             boolean isSelected = contains(change);
             // Only a multi or a restore spans top-level znodes. The author's other work there must not end an action.
-            boolean isNear = Paths.contains(top, change.path()) || change.author().isRestore();
-            grouping.add(change, isSelected || (isNear && query.hasAuthorOf(change) && hasOwnAuthor(change)), isSelected);
+            boolean isNear =
+                    Paths.contains(top, change.path()) || change.author().isRestore();
+            grouping.add(
+                    change, isSelected || (isNear && query.hasAuthorOf(change) && hasOwnAuthor(change)), isSelected);
             return change.zxid() >= firstZxid || grouping.hasOpen(group -> group.marked() > 0);
         });
         grouping.finish();
