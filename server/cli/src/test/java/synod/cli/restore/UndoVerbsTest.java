@@ -189,7 +189,7 @@ final class UndoVerbsTest {
         assertThat(run(server, SUPER, UndoVerb::new, "/prod --apply --change " + range))
                 .contains(range + " is undone")
                 .doesNotContain("one action");
-        assertThat(send(client, Call.exists("/prod/a/x", false))).isNotNull();
+        assertThat(send(client, Call.set("/prod/a/x", null, -1)).version()).isOne();
     }
 
     @Test
