@@ -12,52 +12,49 @@ final class CommandProperties {
 
     /** Returns true if a client may submit a command: one of its own session, and none of the master. */
     static boolean isAllowed(LockCommand command, long session) {
-        return switch (command.kind()) {
-            case OPEN_SESSION,
-                    DELETE_UNUSED,
-                    END_DELAY,
-                    ACQUIRE,
-                    SET_STRETCH,
-                    ADOPT,
-                    END_CELL_DELAY,
-                    MARK_CACHED,
-                    RENEW,
-                    REVOKE -> false;
-            case ADD_KEY -> ((LockCommand.AddKey) command).session() == session;
-            case FENCED -> isAllowed(((LockCommand.Fenced) command).change(), session);
-            case END_SESSION -> {
-                LockCommand.EndSession end = (LockCommand.EndSession) command;
-                yield end.session() == session && !end.hasExpired();
-            }
-            case CREATE -> ((LockCommand.Create) command).session() == session;
-            case DELETE -> ((LockCommand.Delete) command).session() == session;
-            case SET_CONTENT -> ((LockCommand.SetContent) command).session() == session;
-            case SET_ACL -> ((LockCommand.SetAcl) command).session() == session;
-            case RELEASE -> ((LockCommand.Release) command).session() == session;
+        return switch (command) {
+            case LockCommand.OpenSession _,
+                    LockCommand.DeleteUnused _,
+                    LockCommand.EndDelay _,
+                    LockCommand.Acquire _,
+                    LockCommand.SetStretch _,
+                    LockCommand.Adopt _,
+                    LockCommand.EndCellDelay _,
+                    LockCommand.MarkCached _,
+                    LockCommand.Renew _,
+                    LockCommand.Revoke _ -> false;
+            case LockCommand.AddKey addKey -> addKey.session() == session;
+            case LockCommand.Fenced fenced -> isAllowed(fenced.change(), session);
+            case LockCommand.EndSession end -> end.session() == session && !end.hasExpired();
+            case LockCommand.Create create -> create.session() == session;
+            case LockCommand.Delete delete -> delete.session() == session;
+            case LockCommand.SetContent setContent -> setContent.session() == session;
+            case LockCommand.SetAcl setAcl -> setAcl.session() == session;
+            case LockCommand.Release release -> release.session() == session;
         };
     }
 
     /** Returns the node whose cached state a command changes, or null. The path is empty if the node does not exist. */
     static @Nullable Bytes changedPath(LockTable table, LockCommand command) {
-        return switch (command.kind()) {
-            case CREATE -> ((LockCommand.Create) command).path();
-            case DELETE -> path(table, ((LockCommand.Delete) command).instance());
-            case DELETE_UNUSED -> path(table, ((LockCommand.DeleteUnused) command).instance());
-            case SET_CONTENT -> path(table, ((LockCommand.SetContent) command).instance());
-            case SET_ACL -> path(table, ((LockCommand.SetAcl) command).instance());
-            case OPEN_SESSION,
-                    END_SESSION,
-                    ACQUIRE,
-                    RELEASE,
-                    END_DELAY,
-                    ADD_KEY,
-                    SET_STRETCH,
-                    ADOPT,
-                    END_CELL_DELAY,
-                    MARK_CACHED,
-                    RENEW,
-                    REVOKE -> null;
-            case FENCED -> changedPath(table, ((LockCommand.Fenced) command).change());
+        return switch (command) {
+            case LockCommand.Create create -> create.path();
+            case LockCommand.Delete delete -> path(table, delete.instance());
+            case LockCommand.DeleteUnused deleteUnused -> path(table, deleteUnused.instance());
+            case LockCommand.SetContent setContent -> path(table, setContent.instance());
+            case LockCommand.SetAcl setAcl -> path(table, setAcl.instance());
+            case LockCommand.OpenSession _,
+                    LockCommand.EndSession _,
+                    LockCommand.Acquire _,
+                    LockCommand.Release _,
+                    LockCommand.EndDelay _,
+                    LockCommand.AddKey _,
+                    LockCommand.SetStretch _,
+                    LockCommand.Adopt _,
+                    LockCommand.EndCellDelay _,
+                    LockCommand.MarkCached _,
+                    LockCommand.Renew _,
+                    LockCommand.Revoke _ -> null;
+            case LockCommand.Fenced fenced -> changedPath(table, fenced.change());
         };
     }
 

@@ -87,8 +87,8 @@ final class LimitedCalls implements CallLimits.Limited {
         return switch (operation) {
             case KEEP_ALIVE, CLOSE_NODE -> true;
             case COMMAND -> {
-                LockCommand.Kind kind = LockCommandCodec.read(in).kind();
-                yield kind == LockCommand.Kind.RELEASE || kind == LockCommand.Kind.END_SESSION;
+                LockCommand command = LockCommandCodec.read(in);
+                yield command instanceof LockCommand.Release || command instanceof LockCommand.EndSession;
             }
             case OPEN_SESSION, READ, ACQUIRE, LIST, CHECK, LOCKS, SEQUENCER, KEYS, USAGE -> false;
         };

@@ -263,7 +263,7 @@ final class LockClients implements ClientSide, LockObserver {
         SessionLease lease = caller.lease();
         FailOver failOver = caller.master().failOver;
         // A client that closes its session sends no further KeepAlive, and so never acknowledges this master.
-        boolean isEarly = !failOver.isSettled(lease.session) && command.kind() != LockCommand.Kind.END_SESSION;
+        boolean isEarly = !failOver.isSettled(lease.session) && !(command instanceof LockCommand.EndSession);
         LockCall call = LockCall.of(caller);
         // A deleted node has no path when the result arrives.
         call.audit = isAudited ? LockAudit.of(table, lease.session, command) : null;
@@ -506,22 +506,20 @@ final class LockClients implements ClientSide, LockObserver {
 
     /** Updates the state of the master after a command. */
     private void onDone(LockMaster current, LockCommand command, long value) {
-        switch (command.kind()) {
-            case OPEN_SESSION -> {
+        switch (command) {
+            case LockCommand.OpenSession _ -> {
                 LockSession session = table.session(value);
                 if (session != null) {
                     current.onOpened(session, now);
                 }
             }
-            case CREATE -> {
-                LockCommand.Create create = (LockCommand.Create) command;
+            case LockCommand.Create create -> {
                 SessionLease lease = current.lease(create.session());
                 if (lease != null && create.isEphemeral()) {
                     lease.use(value, table);
                 }
             }
-            case RELEASE -> {
-                LockCommand.Release release = (LockCommand.Release) command;
+            case LockCommand.Release release -> {
                 SessionLease lease = current.lease(release.session());
                 SessionLease.WaitingRequest waiting =
                         lease == null ? null : lease.takeWaiting(release.handle(), release.instance());
@@ -535,25 +533,25 @@ final class LockClients implements ClientSide, LockObserver {
                     current.unused.onUsed(node, now);
                 }
             }
-            case ACQUIRE -> {
-                LockNode node = table.node(((LockCommand.Acquire) command).instance());
+            case LockCommand.Acquire acquire -> {
+                LockNode node = table.node(acquire.instance());
                 if (node != null) {
                     current.unused.onUsed(node, now);
                 }
             }
-            case REVOKE -> current.onRevoked(((LockCommand.Revoke) command).session(), answers);
-            case END_DELAY, ADOPT -> current.unused.onUnused();
-            case END_SESSION,
-                    DELETE,
-                    DELETE_UNUSED,
-                    SET_CONTENT,
-                    SET_ACL,
-                    MARK_CACHED,
-                    ADD_KEY,
-                    SET_STRETCH,
-                    FENCED,
-                    RENEW,
-                    END_CELL_DELAY -> {}
+            case LockCommand.Revoke revoke -> current.onRevoked(revoke.session(), answers);
+            case LockCommand.EndDelay _, LockCommand.Adopt _ -> current.unused.onUnused();
+            case LockCommand.EndSession _,
+                    LockCommand.Delete _,
+                    LockCommand.DeleteUnused _,
+                    LockCommand.SetContent _,
+                    LockCommand.SetAcl _,
+                    LockCommand.MarkCached _,
+                    LockCommand.AddKey _,
+                    LockCommand.SetStretch _,
+                    LockCommand.Fenced _,
+                    LockCommand.Renew _,
+                    LockCommand.EndCellDelay _ -> {}
         }
     }
 

@@ -23,6 +23,6 @@ public record CellDelay(long number, int millis) {
     boolean refuses(LockCommand write) {
         boolean isEmptyNode =
                 write instanceof LockCommand.Create create && create.content().length() == 0;
-        return isRunning() && !isEmptyNode && write.kind() != LockCommand.Kind.ACQUIRE;
+        return isRunning() && !isEmptyNode && !(write instanceof LockCommand.Acquire);
     }
 }

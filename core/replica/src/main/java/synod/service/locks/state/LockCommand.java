@@ -10,58 +10,16 @@ public sealed interface LockCommand {
     /** An expected generation that matches every generation. */
     long ANY_GENERATION = -1;
 
-    /** Returns the kind of this command. */
-    Kind kind();
-
-    /** Kinds of commands. */
-    enum Kind {
-        OPEN_SESSION(1),
-        END_SESSION(2),
-        CREATE(3),
-        DELETE(4),
-        DELETE_UNUSED(5),
-        SET_CONTENT(6),
-        SET_ACL(7),
-        ACQUIRE(8),
-        RELEASE(9),
-        END_DELAY(10),
-        ADD_KEY(11),
-        SET_STRETCH(12),
-        FENCED(13),
-        ADOPT(14),
-        END_CELL_DELAY(15),
-        MARK_CACHED(16),
-        RENEW(17),
-        REVOKE(18);
-
-        /** The number of this kind in the log. */
-        final int code;
-
-        Kind(int code) {
-            this.code = code;
-        }
-    }
-
     /** Opens a session. {@link LockSession} describes the arguments. */
     record OpenSession(long key, boolean isSuper, List<Bytes> principals, Bytes label, int leaseMillis)
-            implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.OPEN_SESSION;
-        }
-    }
+            implements LockCommand {}
 
     /**
      * Ends a session and its locks.
      *
      * @param hasExpired true if the lease has ended; lock delays then begin. False if the client has closed the session
      */
-    record EndSession(long session, boolean hasExpired) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.END_SESSION;
-        }
-    }
+    record EndSession(long session, boolean hasExpired) implements LockCommand {}
 
     /**
      * Creates a file or a directory.
@@ -90,44 +48,19 @@ public sealed interface LockCommand {
         public boolean isEphemeral() {
             return lifetime == Lifetime.EPHEMERAL;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.CREATE;
-        }
     }
 
     /** Deletes a node that has no children, and whose lock is free. */
-    record Delete(long session, long instance) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.DELETE;
-        }
-    }
+    record Delete(long session, long instance) implements LockCommand {}
 
     /** Deletes a node that is not permanent, and that no client has open. Only the master sends this command. */
-    record DeleteUnused(long instance) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.DELETE_UNUSED;
-        }
-    }
+    record DeleteUnused(long instance) implements LockCommand {}
 
     /** Replaces the content of a file if it has the expected generation, or {@link #ANY_GENERATION}. */
-    record SetContent(long session, long instance, Bytes content, long expected) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.SET_CONTENT;
-        }
-    }
+    record SetContent(long session, long instance, Bytes content, long expected) implements LockCommand {}
 
     /** Replaces the names of the access lists if they have the expected generation, or {@link #ANY_GENERATION}. */
-    record SetAcl(long session, long instance, AclNames acl, long expected) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.SET_ACL;
-        }
-    }
+    record SetAcl(long session, long instance, AclNames acl, long expected) implements LockCommand {}
 
     /**
      * Acquires the lock of a node. A client can repeat the command: a handle never holds a lock twice.
@@ -139,11 +72,6 @@ public sealed interface LockCommand {
     record Acquire(
             long session, long handle, long instance, Mode mode, boolean mayWait, int delayMillis, boolean wantsFence)
             implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.ACQUIRE;
-        }
-
         /** Returns the same command with another way to treat a lock that is not free. */
         public Acquire withWaiting(boolean wait) {
             return new Acquire(session, handle, instance, mode, wait, delayMillis, wantsFence);
@@ -151,95 +79,45 @@ public sealed interface LockCommand {
     }
 
     /** Releases a lock, or removes the request that waits for it. */
-    record Release(long session, long handle, long instance) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.RELEASE;
-        }
-    }
+    record Release(long session, long handle, long instance) implements LockCommand {}
 
     /** Ends the lock delay of a failed holder. Only the master sends this command. */
-    record EndDelay(long session, long handle, long instance) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.END_DELAY;
-        }
-    }
+    record EndDelay(long session, long handle, long instance) implements LockCommand {}
 
     /**
      * Adds a key for sequencers.
      *
      * @param session a session of a super user; 0 for the first key, which the master adds
      */
-    record AddKey(long session, SigningKey key) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.ADD_KEY;
-        }
-    }
+    record AddKey(long session, SigningKey key) implements LockCommand {}
 
     /** Sets {@link CellState#stretch}. Only the master sends this command. */
-    record SetStretch(int factor) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.SET_STRETCH;
-        }
-    }
+    record SetStretch(int factor) implements LockCommand {}
 
     /**
      * Records the ensemble that grants the locks. If the state comes from another one, the cell takes its place. Only the master sends
      * this command, from feature level 2 on.
      */
-    record Adopt(long ensemble) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.ADOPT;
-        }
-    }
+    record Adopt(long ensemble) implements LockCommand {}
 
     /** Ends the {@link CellDelay} with this number. Only the master sends this command. */
-    record EndCellDelay(long number) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.END_CELL_DELAY;
-        }
-    }
+    record EndCellDelay(long number) implements LockCommand {}
 
     /** Adds a path to the {@link CacheMarks} of a session. Only the master sends this command, from feature level 2 on. */
-    record MarkCached(long session, Bytes path) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.MARK_CACHED;
-        }
-    }
+    record MarkCached(long session, Bytes path) implements LockCommand {}
 
     /**
      * Shows all servers that the master grants leases to a session that it has inherited. It changes no state. Only the master sends this
      * command, from feature level 3 on.
      */
-    record Renew(long session) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.RENEW;
-        }
-    }
+    record Renew(long session) implements LockCommand {}
 
     /**
      * Takes a session from its client. No master extends its lease any more, so it ends with that. Any server sends this command for an
      * admin, from feature level 4 on.
      */
-    record Revoke(long session) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.REVOKE;
-        }
-    }
+    record Revoke(long session) implements LockCommand {}
 
     /** Applies a {@link SetContent}, {@link SetAcl} or {@link Delete} only while a lock is held as a sequencer describes. */
-    record Fenced(Sequencer sequencer, LockCommand change) implements LockCommand {
-        @Override
-        public Kind kind() {
-            return Kind.FENCED;
-        }
-    }
+    record Fenced(Sequencer sequencer, LockCommand change) implements LockCommand {}
 }

@@ -36,6 +36,29 @@ import synod.service.locks.state.LockHold.Mode;
 public final class LockCommandCodec {
     private static final int SHARED = 1;
     private static final int EXCLUSIVE = 2;
+    private static final Code[] CODES = Code.values();
+
+    /** The log contains the position of a constant, counted from 1. Append new ones. */
+    private enum Code {
+        OPEN_SESSION,
+        END_SESSION,
+        CREATE,
+        DELETE,
+        DELETE_UNUSED,
+        SET_CONTENT,
+        SET_ACL,
+        ACQUIRE,
+        RELEASE,
+        END_DELAY,
+        ADD_KEY,
+        SET_STRETCH,
+        FENCED,
+        ADOPT,
+        END_CELL_DELAY,
+        MARK_CACHED,
+        RENEW,
+        REVOKE
+    }
 
     private LockCommandCodec() {}
 
@@ -51,57 +74,69 @@ public final class LockCommandCodec {
 
     /** Writes a command as {@link #read} reads it. */
     public static void writeWithoutLeadership(ByteWriter out, LockCommand command) {
-        out.writeByte(command.kind().code);
-        switch (command.kind()) {
-            case OPEN_SESSION -> writeOpenSession(out, (LockCommand.OpenSession) command);
-            case END_SESSION -> {
-                LockCommand.EndSession end = (LockCommand.EndSession) command;
+        out.writeByte(code(command).ordinal() + 1);
+        switch (command) {
+            case LockCommand.OpenSession openSession -> writeOpenSession(out, openSession);
+            case LockCommand.EndSession end -> {
                 out.writeLong(end.session());
                 out.writeBoolean(end.hasExpired());
             }
-            case CREATE -> writeCreate(out, (LockCommand.Create) command);
-            case DELETE -> {
-                LockCommand.Delete delete = (LockCommand.Delete) command;
+            case LockCommand.Create create -> writeCreate(out, create);
+            case LockCommand.Delete delete -> {
                 out.writeLong(delete.session());
                 out.writeLong(delete.instance());
             }
-            case DELETE_UNUSED -> out.writeLong(((LockCommand.DeleteUnused) command).instance());
-            case SET_CONTENT -> {
-                LockCommand.SetContent set = (LockCommand.SetContent) command;
+            case LockCommand.DeleteUnused deleteUnused -> out.writeLong(deleteUnused.instance());
+            case LockCommand.SetContent set -> {
                 writeThree(out, set.session(), set.instance(), set.expected());
                 out.writeSized(set.content());
             }
-            case SET_ACL -> {
-                LockCommand.SetAcl set = (LockCommand.SetAcl) command;
+            case LockCommand.SetAcl set -> {
                 writeThree(out, set.session(), set.instance(), set.expected());
                 writeAcl(out, set.acl());
             }
-            case ACQUIRE -> writeAcquire(out, (LockCommand.Acquire) command);
-            case RELEASE -> {
-                LockCommand.Release release = (LockCommand.Release) command;
+            case LockCommand.Acquire acquire -> writeAcquire(out, acquire);
+            case LockCommand.Release release ->
                 writeThree(out, release.session(), release.handle(), release.instance());
-            }
-            case END_DELAY -> {
-                LockCommand.EndDelay end = (LockCommand.EndDelay) command;
-                writeThree(out, end.session(), end.handle(), end.instance());
-            }
-            case ADD_KEY -> {
-                LockCommand.AddKey add = (LockCommand.AddKey) command;
+            case LockCommand.EndDelay end -> writeThree(out, end.session(), end.handle(), end.instance());
+            case LockCommand.AddKey add -> {
                 out.writeLong(add.session());
                 add.key().write(out);
             }
-            case SET_STRETCH -> out.writeByte(((LockCommand.SetStretch) command).factor());
-            case ADOPT -> out.writeLong(((LockCommand.Adopt) command).ensemble());
-            case END_CELL_DELAY -> out.writeLong(((LockCommand.EndCellDelay) command).number());
-            case MARK_CACHED -> writeMarkCached(out, (LockCommand.MarkCached) command);
-            case RENEW -> out.writeLong(((LockCommand.Renew) command).session());
-            case REVOKE -> out.writeLong(((LockCommand.Revoke) command).session());
-            case FENCED -> {
-                LockCommand.Fenced fenced = (LockCommand.Fenced) command;
+            case LockCommand.SetStretch setStretch -> out.writeByte(setStretch.factor());
+            case LockCommand.Adopt adopt -> out.writeLong(adopt.ensemble());
+            case LockCommand.EndCellDelay endCellDelay -> out.writeLong(endCellDelay.number());
+            case LockCommand.MarkCached markCached -> writeMarkCached(out, markCached);
+            case LockCommand.Renew renew -> out.writeLong(renew.session());
+            case LockCommand.Revoke revoke -> out.writeLong(revoke.session());
+            case LockCommand.Fenced fenced -> {
                 out.writeSized(fenced.sequencer().encode());
                 writeWithoutLeadership(out, fenced.change());
             }
         }
+    }
+
+    private static Code code(LockCommand command) {
+        return switch (command) {
+            case LockCommand.OpenSession _ -> Code.OPEN_SESSION;
+            case LockCommand.EndSession _ -> Code.END_SESSION;
+            case LockCommand.Create _ -> Code.CREATE;
+            case LockCommand.Delete _ -> Code.DELETE;
+            case LockCommand.DeleteUnused _ -> Code.DELETE_UNUSED;
+            case LockCommand.SetContent _ -> Code.SET_CONTENT;
+            case LockCommand.SetAcl _ -> Code.SET_ACL;
+            case LockCommand.Acquire _ -> Code.ACQUIRE;
+            case LockCommand.Release _ -> Code.RELEASE;
+            case LockCommand.EndDelay _ -> Code.END_DELAY;
+            case LockCommand.AddKey _ -> Code.ADD_KEY;
+            case LockCommand.SetStretch _ -> Code.SET_STRETCH;
+            case LockCommand.Fenced _ -> Code.FENCED;
+            case LockCommand.Adopt _ -> Code.ADOPT;
+            case LockCommand.EndCellDelay _ -> Code.END_CELL_DELAY;
+            case LockCommand.MarkCached _ -> Code.MARK_CACHED;
+            case LockCommand.Renew _ -> Code.RENEW;
+            case LockCommand.Revoke _ -> Code.REVOKE;
+        };
     }
 
     private static void writeOpenSession(ByteWriter out, LockCommand.OpenSession open) {
@@ -125,14 +160,12 @@ public final class LockCommandCodec {
         out.writeBoolean(acquire.wantsFence());
     }
 
-    private static LockCommand.Kind readKind(ByteReader in) throws MalformedBytesException {
-        int code = in.readByte();
-        for (LockCommand.Kind kind : LockCommand.Kind.values()) {
-            if (kind.code == code) {
-                return kind;
-            }
+    private static Code readCode(ByteReader in) throws MalformedBytesException {
+        int number = in.readByte();
+        if (number < 1 || number > CODES.length) {
+            throw new MalformedBytesException("a command for locks of kind " + number);
         }
-        throw new MalformedBytesException("a command for locks of kind " + code);
+        return CODES[number - 1];
     }
 
     private static void writeThree(ByteWriter out, long first, long second, long third) {
@@ -160,21 +193,19 @@ public final class LockCommandCodec {
      * @throws MalformedBytesException if the bytes are not a command
      */
     public static LockCommand read(ByteReader in) throws MalformedBytesException {
-        return read(readKind(in), in);
+        return read(readCode(in), in);
     }
 
     private static LockCommand readFenced(ByteReader in) throws MalformedBytesException {
         Sequencer sequencer = Sequencer.decode(in.readSized());
-        LockCommand.Kind kind = readKind(in);
-        if (kind != LockCommand.Kind.SET_CONTENT
-                && kind != LockCommand.Kind.SET_ACL
-                && kind != LockCommand.Kind.DELETE) {
+        Code kind = readCode(in);
+        if (kind != Code.SET_CONTENT && kind != Code.SET_ACL && kind != Code.DELETE) {
             throw new MalformedBytesException("a sequencer for a command of kind " + kind);
         }
         return new LockCommand.Fenced(sequencer, read(kind, in));
     }
 
-    private static LockCommand read(LockCommand.Kind kind, ByteReader in) throws MalformedBytesException {
+    private static LockCommand read(Code kind, ByteReader in) throws MalformedBytesException {
         return switch (kind) {
             case OPEN_SESSION ->
                 new LockCommand.OpenSession(

@@ -104,58 +104,59 @@ public final class LockTable implements StateMachine {
     }
 
     /** Returns true for the commands of clients that take a lock or change a node. Holders can always release. */
-    private static boolean isWrite(LockCommand.Kind kind) {
-        return switch (kind) {
-            case CREATE, DELETE, SET_CONTENT, SET_ACL, ACQUIRE -> true;
-            case OPEN_SESSION,
-                    END_SESSION,
-                    DELETE_UNUSED,
-                    RELEASE,
-                    END_DELAY,
-                    ADD_KEY,
-                    SET_STRETCH,
-                    FENCED,
-                    ADOPT,
-                    END_CELL_DELAY,
-                    MARK_CACHED,
-                    RENEW,
-                    REVOKE -> false;
+    private static boolean isWrite(LockCommand command) {
+        return switch (command) {
+            case LockCommand.Create _,
+                    LockCommand.Delete _,
+                    LockCommand.SetContent _,
+                    LockCommand.SetAcl _,
+                    LockCommand.Acquire _ -> true;
+            case LockCommand.OpenSession _,
+                    LockCommand.EndSession _,
+                    LockCommand.DeleteUnused _,
+                    LockCommand.Release _,
+                    LockCommand.EndDelay _,
+                    LockCommand.AddKey _,
+                    LockCommand.SetStretch _,
+                    LockCommand.Fenced _,
+                    LockCommand.Adopt _,
+                    LockCommand.EndCellDelay _,
+                    LockCommand.MarkCached _,
+                    LockCommand.Renew _,
+                    LockCommand.Revoke _ -> false;
         };
     }
 
     private LockStatus apply(LockCommand command) {
-        if (isWrite(command.kind()) && handover.isReadOnly()) {
+        if (isWrite(command) && handover.isReadOnly()) {
             return LockStatus.READ_ONLY;
         }
-        if (isWrite(command.kind()) && state.delay.refuses(command)) {
+        if (isWrite(command) && state.delay.refuses(command)) {
             return LockStatus.TAKING_OVER;
         }
-        return switch (command.kind()) {
-            case OPEN_SESSION -> openSession((LockCommand.OpenSession) command);
-            case END_SESSION -> endSession((LockCommand.EndSession) command);
-            case CREATE -> create((LockCommand.Create) command);
-            case DELETE -> delete((LockCommand.Delete) command);
-            case DELETE_UNUSED -> deleteUnused((LockCommand.DeleteUnused) command);
-            case SET_CONTENT -> setContent((LockCommand.SetContent) command);
-            case SET_ACL -> setAcl((LockCommand.SetAcl) command);
-            case ACQUIRE -> acquire((LockCommand.Acquire) command);
-            case RELEASE -> release((LockCommand.Release) command);
-            case END_DELAY -> endDelay((LockCommand.EndDelay) command);
-            case ADD_KEY -> addKey((LockCommand.AddKey) command);
-            case SET_STRETCH -> {
-                state.put(new CellState(((LockCommand.SetStretch) command).factor(), cell().keys()));
+        return switch (command) {
+            case LockCommand.OpenSession openSession -> openSession(openSession);
+            case LockCommand.EndSession endSession -> endSession(endSession);
+            case LockCommand.Create create -> create(create);
+            case LockCommand.Delete delete -> delete(delete);
+            case LockCommand.DeleteUnused deleteUnused -> deleteUnused(deleteUnused);
+            case LockCommand.SetContent setContent -> setContent(setContent);
+            case LockCommand.SetAcl setAcl -> setAcl(setAcl);
+            case LockCommand.Acquire acquire -> acquire(acquire);
+            case LockCommand.Release release -> release(release);
+            case LockCommand.EndDelay endDelay -> endDelay(endDelay);
+            case LockCommand.AddKey addKey -> addKey(addKey);
+            case LockCommand.SetStretch setStretch -> {
+                state.put(new CellState(setStretch.factor(), cell().keys()));
                 yield LockStatus.OK;
             }
-            case FENCED -> {
-                LockCommand.Fenced fenced = (LockCommand.Fenced) command;
-                yield isValid(fenced.sequencer()) ? apply(fenced.change()) : LockStatus.NOT_HELD;
-            }
-            case ADOPT -> handover.adopt(((LockCommand.Adopt) command).ensemble(), timeMillis, featureLevel);
-            case END_CELL_DELAY -> endCellDelay(((LockCommand.EndCellDelay) command).number());
-            case MARK_CACHED -> markCached((LockCommand.MarkCached) command);
-            case RENEW ->
-                session(((LockCommand.Renew) command).session()) == null ? LockStatus.NO_SESSION : LockStatus.OK;
-            case REVOKE -> revoke(((LockCommand.Revoke) command).session());
+            case LockCommand.Fenced fenced ->
+                isValid(fenced.sequencer()) ? apply(fenced.change()) : LockStatus.NOT_HELD;
+            case LockCommand.Adopt adopt -> handover.adopt(adopt.ensemble(), timeMillis, featureLevel);
+            case LockCommand.EndCellDelay endCellDelay -> endCellDelay(endCellDelay.number());
+            case LockCommand.MarkCached markCached -> markCached(markCached);
+            case LockCommand.Renew renew -> session(renew.session()) == null ? LockStatus.NO_SESSION : LockStatus.OK;
+            case LockCommand.Revoke revoke -> revoke(revoke.session());
         };
     }
 

@@ -135,47 +135,40 @@ class LockModelTest {
     }
 
     private static LockStatus expected(LockModel model, LockCommand command, LockCell cell) {
-        return switch (command.kind()) {
-            case OPEN_SESSION -> {
+        return switch (command) {
+            case LockCommand.OpenSession _ -> {
                 model.sessions.add(cell.value);
                 yield LockStatus.OK;
             }
-            case END_SESSION -> {
-                LockCommand.EndSession end = (LockCommand.EndSession) command;
+            case LockCommand.EndSession end -> {
                 boolean isOpen = model.sessions.contains(end.session());
                 model.endSession(end.session(), end.hasExpired());
                 yield isOpen ? LockStatus.OK : LockStatus.NO_SESSION;
             }
-            case CREATE -> {
-                LockCommand.Create create = (LockCommand.Create) command;
-                yield model.create(
+            case LockCommand.Create create ->
+                model.create(
                         create.session(),
                         text(create.path()),
                         create.isDirectory(),
                         create.isEphemeral(),
                         text(create.content()),
                         cell.value);
-            }
-            case DELETE -> {
-                LockCommand.Delete delete = (LockCommand.Delete) command;
-                yield model.delete(delete.session(), delete.instance());
-            }
-            case DELETE_UNUSED -> model.delete(0, ((LockCommand.DeleteUnused) command).instance());
-            case SET_CONTENT -> {
-                LockCommand.SetContent set = (LockCommand.SetContent) command;
-                yield model.write(set.session(), set.instance(), text(set.content()), set.expected());
-            }
-            case SET_ACL, ADD_KEY, SET_STRETCH, FENCED, ADOPT, END_CELL_DELAY, MARK_CACHED, RENEW, REVOKE ->
-                throw new IllegalArgumentException("the model has no " + command.kind());
-            case ACQUIRE -> model.acquire((LockCommand.Acquire) command);
-            case RELEASE -> {
-                LockCommand.Release release = (LockCommand.Release) command;
-                yield model.release(release.session(), release.handle(), release.instance());
-            }
-            case END_DELAY -> {
-                LockCommand.EndDelay end = (LockCommand.EndDelay) command;
-                yield model.endDelay(end.session(), end.handle(), end.instance());
-            }
+            case LockCommand.Delete delete -> model.delete(delete.session(), delete.instance());
+            case LockCommand.DeleteUnused deleteUnused -> model.delete(0, deleteUnused.instance());
+            case LockCommand.SetContent set ->
+                model.write(set.session(), set.instance(), text(set.content()), set.expected());
+            case LockCommand.SetAcl _,
+                    LockCommand.AddKey _,
+                    LockCommand.SetStretch _,
+                    LockCommand.Fenced _,
+                    LockCommand.Adopt _,
+                    LockCommand.EndCellDelay _,
+                    LockCommand.MarkCached _,
+                    LockCommand.Renew _,
+                    LockCommand.Revoke _ -> throw new IllegalArgumentException("the model has no " + command);
+            case LockCommand.Acquire acquire -> model.acquire(acquire);
+            case LockCommand.Release release -> model.release(release.session(), release.handle(), release.instance());
+            case LockCommand.EndDelay end -> model.endDelay(end.session(), end.handle(), end.instance());
         };
     }
 
