@@ -12,7 +12,7 @@ import synod.tree.Paths;
  * late, twice, or from a former leader. Commands of the tasks name their mirror by its generation.
  */
 public sealed interface ShippingCommand {
-    /** The kinds. Their order is part of the format. */
+    /** The kinds of commands, only for the log, which contains their positions. */
     enum Kind {
         SUBSCRIBE,
         FORGET,
@@ -32,21 +32,14 @@ public sealed interface ShippingCommand {
         FINISH_WITH_LOCK_FILES
     }
 
-    /** Returns the kind. */
-    Kind kind();
-
-    /** Writes the components in their order. */
-    void writeFields(ByteWriter out);
+    /** Writes the kind, and the components in their order. */
+    void write(ByteWriter out);
 
     /** Adds a subscriber of this ensemble, or records its progress. */
     record Subscribe(Subscriber subscriber) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.SUBSCRIBE;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.SUBSCRIBE);
             subscriber.write(out);
         }
     }
@@ -54,12 +47,8 @@ public sealed interface ShippingCommand {
     /** Removes a subscriber. The change log ends with the last one. */
     record Forget(String id) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.FORGET;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.FORGET);
             out.writeText(id);
         }
     }
@@ -67,12 +56,8 @@ public sealed interface ShippingCommand {
     /** Changes the fence for a successor of this ensemble. */
     record Fence(String successor, long attempt, PathFilter filter, SourceFence.Step step) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.FENCE;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.FENCE);
             out.writeText(successor);
             out.writeLong(attempt);
             filter.write(out);
@@ -83,12 +68,9 @@ public sealed interface ShippingCommand {
     /** Ends all fences, at the request of an operator. */
     record Unfence() implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.UNFENCE;
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.UNFENCE);
         }
-
-        @Override
-        public void writeFields(ByteWriter out) {}
     }
 
     /**
@@ -98,12 +80,8 @@ public sealed interface ShippingCommand {
      */
     record Configure(MirrorConfig config, boolean replacesData) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.CONFIGURE;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.CONFIGURE);
             config.write(out);
             out.writeBoolean(replacesData);
         }
@@ -112,12 +90,8 @@ public sealed interface ShippingCommand {
     /** Starts or stops the tasks of a mirror. */
     record Control(String name, MirrorControl control) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.CONTROL;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.CONTROL);
             out.writeText(name);
             control.write(out);
         }
@@ -131,12 +105,8 @@ public sealed interface ShippingCommand {
      */
     record Repair(String name, Bytes subtree, boolean dropsPosition) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.REPAIR;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.REPAIR);
             out.writeText(name);
             out.writeSized(subtree);
             out.writeBoolean(dropsPosition);
@@ -146,12 +116,8 @@ public sealed interface ShippingCommand {
     /** Ends a mirror without telling its source. The znodes stay, and become writable. */
     record Remove(String name) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.REMOVE;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.REMOVE);
             out.writeText(name);
         }
     }
@@ -159,12 +125,8 @@ public sealed interface ShippingCommand {
     /** Begins a new copy at a later position, because the source does not have the entries before it. */
     record Jump(long generation, Position to) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.JUMP;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.JUMP);
             out.writeLong(generation);
             to.write(out);
         }
@@ -173,12 +135,8 @@ public sealed interface ShippingCommand {
     /** Applies entries, if the mirror is at the position before them. */
     record Mirrored(long generation, ChangeBatch batch) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.MIRRORED;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.MIRRORED);
             out.writeLong(generation);
             batch.write(out);
         }
@@ -187,12 +145,8 @@ public sealed interface ShippingCommand {
     /** Copies or compares a chunk, if the mirror is at its position. */
     record Chunk(long generation, TreeChunk chunk) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.CHUNK;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.CHUNK);
             out.writeLong(generation);
             chunk.write(out);
         }
@@ -201,12 +155,8 @@ public sealed interface ShippingCommand {
     /** Stops the apply task, because a server has found a difference. */
     record Fail(long generation, String reason) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.FAIL;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.FAIL);
             out.writeLong(generation);
             out.writeText(reason);
         }
@@ -221,12 +171,12 @@ public sealed interface ShippingCommand {
     record Advance(String name, long attempt, MirrorPhase from, MirrorPhase to, long zxid, String reason)
             implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.ADVANCE;
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.ADVANCE);
+            writeFields(out);
         }
 
-        @Override
-        public void writeFields(ByteWriter out) {
+        private void writeFields(ByteWriter out) {
             out.writeText(name);
             out.writeLong(attempt);
             out.writeConstant(from);
@@ -247,12 +197,8 @@ public sealed interface ShippingCommand {
     record Finish(Advance step, int lockDelayMillis, Bytes registry, long ensemble, Bytes lockFiles)
             implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return lockFiles.length() == 0 ? Kind.FINISH : Kind.FINISH_WITH_LOCK_FILES;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(lockFiles.length() == 0 ? Kind.FINISH : Kind.FINISH_WITH_LOCK_FILES);
             step.writeFields(out);
             out.writeInt(lockDelayMillis);
             out.writeSized(registry);
@@ -266,12 +212,8 @@ public sealed interface ShippingCommand {
     /** Reports that a server's relay log has no further entries. */
     record Drained(String name, long attempt, int server) implements ShippingCommand {
         @Override
-        public Kind kind() {
-            return Kind.DRAINED;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.DRAINED);
             out.writeText(name);
             out.writeLong(attempt);
             out.writeInt(server);

@@ -155,22 +155,22 @@ public final class ShippingMachine {
     private @Nullable String run(Turn turn, long coin, ShippingCommand command) {
         MirrorMachine mirrors = new MirrorMachine(state, host, recorder, turn, coin);
         MirrorApplier applier = new MirrorApplier(state, host, recorder, turn, coin);
-        return switch (command.kind()) {
-            case SUBSCRIBE -> subscribe(((ShippingCommand.Subscribe) command).subscriber(), turn, coin);
-            case FORGET -> forget(((ShippingCommand.Forget) command).id());
-            case FENCE -> fence((ShippingCommand.Fence) command);
-            case UNFENCE -> unfence(turn, coin);
-            case CONFIGURE -> mirrors.configure((ShippingCommand.Configure) command);
-            case CONTROL -> mirrors.control((ShippingCommand.Control) command);
-            case REPAIR -> mirrors.repair((ShippingCommand.Repair) command);
-            case REMOVE -> mirrors.remove((ShippingCommand.Remove) command);
-            case ADVANCE -> mirrors.advance((ShippingCommand.Advance) command);
-            case FINISH, FINISH_WITH_LOCK_FILES -> mirrors.advance(((ShippingCommand.Finish) command).step());
-            case DRAINED -> mirrors.drained((ShippingCommand.Drained) command);
-            case JUMP -> applier.jump((ShippingCommand.Jump) command);
-            case MIRRORED -> applier.entries((ShippingCommand.Mirrored) command);
-            case CHUNK -> applier.chunk((ShippingCommand.Chunk) command);
-            case FAIL -> applier.fail((ShippingCommand.Fail) command);
+        return switch (command) {
+            case ShippingCommand.Subscribe subscribe -> subscribe(subscribe.subscriber(), turn, coin);
+            case ShippingCommand.Forget forget -> forget(forget.id());
+            case ShippingCommand.Fence fence -> fence(fence);
+            case ShippingCommand.Unfence _ -> unfence(turn, coin);
+            case ShippingCommand.Configure configure -> mirrors.configure(configure);
+            case ShippingCommand.Control control -> mirrors.control(control);
+            case ShippingCommand.Repair repair -> mirrors.repair(repair);
+            case ShippingCommand.Remove remove -> mirrors.remove(remove);
+            case ShippingCommand.Advance advance -> mirrors.advance(advance);
+            case ShippingCommand.Finish finish -> mirrors.advance(finish.step());
+            case ShippingCommand.Drained drained -> mirrors.drained(drained);
+            case ShippingCommand.Jump jump -> applier.jump(jump);
+            case ShippingCommand.Mirrored mirrored -> applier.entries(mirrored);
+            case ShippingCommand.Chunk chunk -> applier.chunk(chunk);
+            case ShippingCommand.Fail fail -> applier.fail(fail);
         };
     }
 

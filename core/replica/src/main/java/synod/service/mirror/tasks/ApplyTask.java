@@ -144,7 +144,7 @@ final class ApplyTask {
     }
 
     private void submit(ShippingCommand command, int bytes) {
-        boolean isChunk = command.kind() == ShippingCommand.Kind.CHUNK;
+        boolean isChunk = command instanceof ShippingCommand.Chunk;
         pendingBytes += bytes;
         context.submit(command, refusal -> {
             pendingBytes -= bytes;

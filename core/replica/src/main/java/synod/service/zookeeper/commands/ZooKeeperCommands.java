@@ -139,8 +139,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     public static void write(ByteWriter out, long coin, ShippingCommand command) {
         RequestKind.SHIPPING.write(out);
         out.writeLong(coin);
-        out.writeConstant(command.kind());
-        command.writeFields(out);
+        command.write(out);
     }
 
     private void endMigration(Bytes key) {

@@ -151,7 +151,10 @@ final class MirrorOperator {
         Site site = standby();
         ShippingCommand add = new ShippingCommand.Configure(
                 source().config(filter, plan.under(), delayMillis, isSemiSync, serve()), true);
-        request(site, add.kind().name(), (tasks, then) -> tasks.submit(add, then.andThen(this::onAddAnswered)));
+        request(
+                site,
+                add.getClass().getSimpleName(),
+                (tasks, then) -> tasks.submit(add, then.andThen(this::onAddAnswered)));
         repeatLater(site, add);
     }
 
@@ -356,7 +359,7 @@ final class MirrorOperator {
     }
 
     private static void submit(Site site, ShippingCommand command) {
-        request(site, command.kind().name(), (tasks, then) -> tasks.submit(command, then));
+        request(site, command.getClass().getSimpleName(), (tasks, then) -> tasks.submit(command, then));
     }
 
     private static void request(Site site, String what, Order order) {
