@@ -56,10 +56,10 @@ final class MirrorPlantedBugTest {
                         "a gap between batches is skipped",
                         "that its source did not have",
                         "IoTask",
-                        "onBatch(((MirrorMessage.Batch) message).batch());",
+                        "onBatch(batch.batch());",
                         """
                         {
-                            ChangeBatch sent = ((MirrorMessage.Batch) message).batch();
+                            ChangeBatch sent = batch.batch();
                             onBatch(new ChangeBatch(relay.last(), sent.to(), sent.encoded()));
                         }"""),
                 PlantedBug.of(

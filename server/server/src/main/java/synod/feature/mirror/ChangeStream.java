@@ -176,13 +176,19 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
 
     private void onMessage(MirrorMessage message) {
         unansweredSeconds = 0;
-        switch (message.kind()) {
-            case REFUSED -> onRefused((MirrorMessage.Refused) message);
-            case BATCH -> onBatch(((MirrorMessage.Batch) message).batch());
-            case CHUNK -> onChunk(((MirrorMessage.Chunk) message).chunk());
-            case HEARTBEAT -> onHeartbeat(((MirrorMessage.Heartbeat) message).position());
-            case FOLLOW, ACK, PING, ASK, FENCE, FENCED, FENCED_WITH_LOCK_FILES ->
-                throw new IllegalStateException("a dump task has sent " + message.kind());
+        switch (message) {
+            case MirrorMessage.Refused refused -> onRefused(refused);
+            case MirrorMessage.Batch batch -> onBatch(batch.batch());
+            case MirrorMessage.Chunk chunk -> onChunk(chunk.chunk());
+            case MirrorMessage.Heartbeat heartbeat -> onHeartbeat(heartbeat.position());
+            case MirrorMessage.Follow _,
+                    MirrorMessage.Ack _,
+                    MirrorMessage.Ping _,
+                    MirrorMessage.Ask _,
+                    MirrorMessage.Fence _,
+                    MirrorMessage.Fenced _ ->
+                throw new IllegalStateException(
+                        "a dump task has sent " + message.getClass().getSimpleName());
         }
     }
 

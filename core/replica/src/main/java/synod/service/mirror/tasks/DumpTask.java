@@ -139,36 +139,41 @@ final class DumpTask implements MirrorLink {
         if (!context.isServing) {
             return;
         }
-        switch (message.kind()) {
-            case FOLLOW -> {
+        switch (message) {
+            case MirrorMessage.Follow request -> {
                 if (follow == null) {
-                    MirrorMessage.Follow request = (MirrorMessage.Follow) message;
                     follow = request;
                     context.whenCurrent(() -> greet(request));
                 }
             }
-            case ACK -> ack = (MirrorMessage.Ack) message;
-            case PING -> {
-                ping = (MirrorMessage.Ping) message;
+            case MirrorMessage.Ack latest -> ack = latest;
+            case MirrorMessage.Ping latest -> {
+                ping = latest;
                 // If the question to the log leaves now, one step can serve the ping and its acknowledgement.
                 if (follow != null && reader != null) {
                     answerPing(follow.filter());
                 }
             }
-            case ASK -> {
-                questions.addLast((MirrorMessage.Ask) message);
+            case MirrorMessage.Ask ask -> {
+                questions.addLast(ask);
                 if (questions.size() > MAX_OPEN_QUESTIONS) {
                     refuse(Reason.DENIED, "too many open requests for chunks");
                 }
             }
-            case FENCE -> {
+            case MirrorMessage.Fence fence -> {
                 if (!isFencing) {
                     isFencing = true;
-                    context.whenCurrent(() -> fence((MirrorMessage.Fence) message));
+                    context.whenCurrent(() -> fence(fence));
                 }
             }
-            case REFUSED, BATCH, HEARTBEAT, CHUNK, FENCED, FENCED_WITH_LOCK_FILES ->
-                refuse(Reason.DENIED, "a mirror must not send " + message.kind());
+            case MirrorMessage.Refused _,
+                    MirrorMessage.Batch _,
+                    MirrorMessage.Heartbeat _,
+                    MirrorMessage.Chunk _,
+                    MirrorMessage.Fenced _ ->
+                refuse(
+                        Reason.DENIED,
+                        "a mirror must not send " + message.getClass().getSimpleName());
         }
     }
 

@@ -269,31 +269,34 @@ final class IoTask {
             heardAt = context.now;
             isAccepted = true;
             context.wake(0);
-            switch (message.kind()) {
-                case BATCH -> onBatch(((MirrorMessage.Batch) message).batch());
-                case HEARTBEAT -> {
-                    MirrorMessage.Heartbeat heartbeat = (MirrorMessage.Heartbeat) message;
+            switch (message) {
+                case MirrorMessage.Batch batch -> onBatch(batch.batch());
+                case MirrorMessage.Heartbeat heartbeat -> {
                     source.onHeartbeat(heartbeat);
                     openPing = heartbeat.token() >= openPing ? 0 : openPing;
                     if (!relay.last().isBefore(heartbeat.position())) {
                         onProgress();
                     }
                 }
-                case CHUNK -> {
-                    MirrorMessage.Chunk chunk = (MirrorMessage.Chunk) message;
+                case MirrorMessage.Chunk chunk -> {
                     Consumer<@Nullable TreeChunk> then = questions.remove(chunk.id());
                     if (then != null) {
                         context.later(() -> then.accept(chunk.chunk()));
                     }
                 }
-                case FENCED, FENCED_WITH_LOCK_FILES -> {
-                    fence = (MirrorMessage.Fenced) message;
+                case MirrorMessage.Fenced fenced -> {
+                    fence = fenced;
                     if (!follows) {
                         forgetErrors();
                     }
                 }
-                case REFUSED -> onRefused((MirrorMessage.Refused) message);
-                case FOLLOW, ACK, PING, ASK, FENCE -> fail("a source must not send " + message.kind());
+                case MirrorMessage.Refused refused -> onRefused(refused);
+                case MirrorMessage.Follow _,
+                        MirrorMessage.Ack _,
+                        MirrorMessage.Ping _,
+                        MirrorMessage.Ask _,
+                        MirrorMessage.Fence _ ->
+                    fail("a source must not send " + message.getClass().getSimpleName());
             }
         }
 

@@ -42,7 +42,7 @@ public sealed interface MirrorMessage {
         SET_BACK
     }
 
-    /** The kinds. Their order is part of the format. */
+    /** The kinds of messages, only for the link, which carries their positions. */
     enum Kind {
         FOLLOW,
         REFUSED,
@@ -57,11 +57,8 @@ public sealed interface MirrorMessage {
         FENCED_WITH_LOCK_FILES
     }
 
-    /** Returns the kind. */
-    Kind kind();
-
-    /** Writes the components in their order. */
-    void writeFields(ByteWriter out);
+    /** Writes the kind, and the components in their order. */
+    void write(ByteWriter out);
 
     /**
      * Asks for all entries after the last position of the lineage. An empty lineage gets {@code TOO_OLD}.
@@ -70,12 +67,12 @@ public sealed interface MirrorMessage {
      */
     record Follow(String name, long ensemble, Lineage lineage, PathFilter filter) implements MirrorMessage {
         @Override
-        public Kind kind() {
-            return Kind.FOLLOW;
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.FOLLOW);
+            writeFields(out);
         }
 
-        @Override
-        public void writeFields(ByteWriter out) {
+        private void writeFields(ByteWriter out) {
             out.writeText(name);
             out.writeLong(ensemble);
             lineage.write(out);
@@ -91,12 +88,8 @@ public sealed interface MirrorMessage {
      */
     record Refused(Reason reason, Position position, Position oldest, String text) implements MirrorMessage {
         @Override
-        public Kind kind() {
-            return Kind.REFUSED;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.REFUSED);
             out.writeConstant(reason);
             position.write(out);
             oldest.write(out);
@@ -107,12 +100,8 @@ public sealed interface MirrorMessage {
     /** Carries the next entries. */
     record Batch(ChangeBatch batch) implements MirrorMessage {
         @Override
-        public Kind kind() {
-            return Kind.BATCH;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.BATCH);
             batch.write(out);
         }
     }
@@ -125,12 +114,8 @@ public sealed interface MirrorMessage {
      */
     record Ack(long bytes, long appliedZxid, boolean isSemiSync) implements MirrorMessage {
         @Override
-        public Kind kind() {
-            return Kind.ACK;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.ACK);
             out.writeLong(bytes);
             out.writeLong(appliedZxid);
             out.writeBoolean(isSemiSync);
@@ -140,12 +125,8 @@ public sealed interface MirrorMessage {
     /** Asks for a heartbeat. The source may answer only the last of several pings. */
     record Ping(long token) implements MirrorMessage {
         @Override
-        public Kind kind() {
-            return Kind.PING;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.PING);
             out.writeLong(token);
         }
     }
@@ -160,12 +141,8 @@ public sealed interface MirrorMessage {
     record Heartbeat(long token, Position position, long timeMillis, int znodes, List<Long> chain)
             implements MirrorMessage {
         @Override
-        public Kind kind() {
-            return Kind.HEARTBEAT;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.HEARTBEAT);
             out.writeLong(token);
             position.write(out);
             out.writeLong(timeMillis);
@@ -177,12 +154,8 @@ public sealed interface MirrorMessage {
     /** Asks for a chunk at the beginning of a range. */
     record Ask(long id, PathRange range, boolean withRows) implements MirrorMessage {
         @Override
-        public Kind kind() {
-            return Kind.ASK;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.ASK);
             out.writeLong(id);
             range.write(out);
             out.writeBoolean(withRows);
@@ -192,12 +165,8 @@ public sealed interface MirrorMessage {
     /** Answers {@link Ask}, directly after the batch that ends at the position of the chunk. */
     record Chunk(long id, TreeChunk chunk) implements MirrorMessage {
         @Override
-        public Kind kind() {
-            return Kind.CHUNK;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.CHUNK);
             out.writeLong(id);
             chunk.write(out);
         }
@@ -217,12 +186,8 @@ public sealed interface MirrorMessage {
         }
 
         @Override
-        public Kind kind() {
-            return Kind.FENCE;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(Kind.FENCE);
             mirror.writeFields(out);
             out.writeLong(attempt);
             out.writeConstant(step);
@@ -272,12 +237,8 @@ public sealed interface MirrorMessage {
         }
 
         @Override
-        public Kind kind() {
-            return lockFiles.length() == 0 ? Kind.FENCED : Kind.FENCED_WITH_LOCK_FILES;
-        }
-
-        @Override
-        public void writeFields(ByteWriter out) {
+        public void write(ByteWriter out) {
+            out.writeConstant(lockFiles.length() == 0 ? Kind.FENCED : Kind.FENCED_WITH_LOCK_FILES);
             out.writeLong(attempt);
             out.writeConstant(state);
             out.writeLong(zxid);
@@ -355,8 +316,7 @@ public sealed interface MirrorMessage {
     default Bytes encode() {
         ByteWriter out = new ByteWriter(128);
         out.writeByte(FORMAT);
-        out.writeConstant(kind());
-        writeFields(out);
+        write(out);
         return Bytes.wrap(out.array(), 0, out.length());
     }
 

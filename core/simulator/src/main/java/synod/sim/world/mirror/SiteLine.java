@@ -160,7 +160,8 @@ final class SiteLine {
                 return;
             }
             sites.checker.onSend(server, message);
-            server.site.world.trace(server.node.id, "sends " + message.kind() + " to " + other.server);
+            server.site.world.trace(
+                    server.node.id, "sends " + message.getClass().getSimpleName() + " to " + other.server);
             Bytes encoded = tap.carry(server, other.server, message);
             if (encoded != null) {
                 bytes += encoded.length();

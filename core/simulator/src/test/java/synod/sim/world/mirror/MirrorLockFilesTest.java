@@ -96,7 +96,8 @@ final class MirrorLockFilesTest {
     }
 
     private static boolean hasFiles(MirrorMessage message) {
-        return message.kind() == MirrorMessage.Kind.FENCED_WITH_LOCK_FILES;
+        return message instanceof MirrorMessage.Fenced fenced
+                && fenced.lockFiles().length() > 0;
     }
 
     private void change(UnaryOperator<MirrorMessage> change) {

@@ -102,18 +102,22 @@ final class ApacheLink implements MirrorLink {
 
     @Override
     public void send(MirrorMessage message) {
-        switch (message.kind()) {
-            case FOLLOW -> follow = (MirrorMessage.Follow) message;
-            case ACK -> acknowledgedBytes = ((MirrorMessage.Ack) message).bytes();
-            case PING -> ping.set((MirrorMessage.Ping) message);
-            case FENCE -> fence.set((MirrorMessage.Fence) message);
-            case ASK -> {
-                if (!questions.offer((MirrorMessage.Ask) message)) {
+        switch (message) {
+            case MirrorMessage.Follow request -> follow = request;
+            case MirrorMessage.Ack ack -> acknowledgedBytes = ack.bytes();
+            case MirrorMessage.Ping request -> ping.set(request);
+            case MirrorMessage.Fence request -> fence.set(request);
+            case MirrorMessage.Ask ask -> {
+                if (!questions.offer(ask)) {
                     session.abort("too many open requests for chunks");
                 }
             }
-            case REFUSED, BATCH, HEARTBEAT, CHUNK, FENCED, FENCED_WITH_LOCK_FILES ->
-                session.abort("a mirror must not send " + message.kind());
+            case MirrorMessage.Refused _,
+                    MirrorMessage.Batch _,
+                    MirrorMessage.Heartbeat _,
+                    MirrorMessage.Chunk _,
+                    MirrorMessage.Fenced _ ->
+                session.abort("a mirror must not send " + message.getClass().getSimpleName());
         }
         wake();
     }
