@@ -3,6 +3,7 @@ package synod.service.tokens.state;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -83,22 +84,20 @@ public final class TokenTable implements StateMachine {
     }
 
     private static TokenResult change(List<StoredToken> all, TokenCommand command, long now) {
-        if (command instanceof TokenCommand.Issue issue) {
-            return issue(all, issue.token(), now);
-        }
-        if (command instanceof TokenCommand.Revoke revoke) {
-            return revoke(all, revoke, now);
-        }
-        if (command instanceof TokenCommand.BeginLogin login) {
-            return add(
-                    all, new StoredToken(Kind.LOGIN, login.token(), now, now + login.lifetimeMillis(), login.server()));
-        }
-        boolean isFound = command instanceof TokenCommand.EndLogin end
-                ? all.removeIf(
-                        entry -> entry.kind() == Kind.LOGIN && entry.token().hasHashOf(end.token()))
-                : all.removeIf(entry ->
-                        entry.isRevoked() && entry.token().name().equals(((TokenCommand.Forget) command).name()));
-        return isFound ? TokenResult.DONE : TokenResult.NOT_FOUND;
+        return switch (command) {
+            case TokenCommand.Issue issue -> issue(all, issue.token(), now);
+            case TokenCommand.Revoke revoke -> revoke(all, revoke, now);
+            case TokenCommand.Forget forget ->
+                remove(all, entry -> entry.isRevoked() && entry.token().name().equals(forget.name()));
+            case TokenCommand.BeginLogin login ->
+                add(all, new StoredToken(Kind.LOGIN, login.token(), now, now + login.lifetimeMillis(), login.server()));
+            case TokenCommand.EndLogin end ->
+                remove(all, entry -> entry.kind() == Kind.LOGIN && entry.token().hasHashOf(end.token()));
+        };
+    }
+
+    private static TokenResult remove(List<StoredToken> all, Predicate<StoredToken> which) {
+        return all.removeIf(which) ? TokenResult.DONE : TokenResult.NOT_FOUND;
     }
 
     private static TokenResult issue(List<StoredToken> all, TokenHash token, long now) {
