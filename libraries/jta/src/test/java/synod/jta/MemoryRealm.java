@@ -67,7 +67,7 @@ final class MemoryRealm implements AutoCloseable {
             @Override
             public @Nullable RegistryReply call(RegistryCommand command) {
                 if (Thread.currentThread().isInterrupted() && !(command instanceof RegistryCommand.Decide)) {
-                    calls.add("interrupted " + command.kind());
+                    calls.add("interrupted " + command.getClass().getSimpleName());
                 }
                 RegistryReply reply = send(command, session);
                 if (command instanceof RegistryCommand.Decide) {

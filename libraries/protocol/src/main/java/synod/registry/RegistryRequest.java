@@ -14,7 +14,23 @@ public record RegistryRequest(String realm, RegistryCommand command) {
     /** The parent of the znodes whose access lists protect the realms. */
     public static final String REALMS = "/synod-transactions";
 
-    private static final RegistryCommand.Kind[] KINDS = RegistryCommand.Kind.values();
+    /** Journals contain the position of a constant, counted from 1. Append new ones. */
+    private enum Code {
+        OPEN,
+        CLOSE,
+        DECIDE,
+        RESOLVE,
+        REPORT,
+        SWEEP,
+        READ,
+        ABORT,
+        FORGET,
+        DELEGATE,
+        SETTLE,
+        RELOCATE
+    }
+
+    private static final Code[] CODES = Code.values();
 
     /** Returns the path of the znode of a realm. */
     public static String path(String realm) {
@@ -25,56 +41,48 @@ public record RegistryRequest(String realm, RegistryCommand command) {
     public Bytes encode() {
         ByteWriter out = new ByteWriter(128);
         out.writeText(realm);
-        out.writeByte(code(command.kind()));
-        switch (command.kind()) {
-            case OPEN -> {
-                RegistryCommand.Open open = (RegistryCommand.Open) command;
+        out.writeByte(code(command).ordinal() + 1);
+        switch (command) {
+            case RegistryCommand.Open open -> {
                 out.writeText(open.instance());
                 out.writeLong(open.nonce());
             }
-            case CLOSE -> ((RegistryCommand.Close) command).epoch().write(out);
-            case DECIDE -> {
-                RegistryCommand.Decide decide = (RegistryCommand.Decide) command;
+            case RegistryCommand.Close close -> close.epoch().write(out);
+            case RegistryCommand.Decide decide -> {
                 decide.id().write(out);
                 out.writeList(decide.branches(), BranchRecord::write);
             }
-            case DELEGATE -> {
-                RegistryCommand.Delegate delegate = (RegistryCommand.Delegate) command;
+            case RegistryCommand.Delegate delegate -> {
                 delegate.id().write(out);
                 out.writeList(delegate.branches(), BranchRecord::write);
                 out.writeText(delegate.marker());
             }
-            case SETTLE -> {
-                RegistryCommand.Settle settle = (RegistryCommand.Settle) command;
+            case RegistryCommand.Settle settle -> {
                 settle.id().write(out);
                 out.writeBoolean(settle.isCommitted());
             }
-            case RESOLVE -> {
-                RegistryCommand.Resolve resolve = (RegistryCommand.Resolve) command;
+            case RegistryCommand.Resolve resolve -> {
                 resolve.sender().write(out);
                 out.writeList(resolve.ids(), GlobalId::write);
             }
-            case REPORT -> {
-                RegistryCommand.Report report = (RegistryCommand.Report) command;
+            case RegistryCommand.Report report -> {
                 report.sender().write(out);
                 out.writeList(report.branches(), RegistryRequest::write);
             }
-            case SWEEP -> {
+            case RegistryCommand.Sweep _ -> {
                 // It has no fields.
             }
-            case READ -> ((RegistryCommand.Read) command).after().write(out);
-            case ABORT -> {
-                RegistryCommand.Abort abort = (RegistryCommand.Abort) command;
+            case RegistryCommand.Read read -> read.after().write(out);
+            case RegistryCommand.Abort abort -> {
                 abort.id().write(out);
                 out.writeText(abort.note());
             }
-            case FORGET -> {
-                RegistryCommand.Forget forget = (RegistryCommand.Forget) command;
+            case RegistryCommand.Forget forget -> {
                 forget.id().write(out);
                 out.writeText(forget.resource());
                 out.writeText(forget.note());
             }
-            case RELOCATE -> write((RegistryCommand.Relocate) command, out);
+            case RegistryCommand.Relocate relocate -> write(relocate, out);
         }
         return out.toBytes();
     }
@@ -93,31 +101,29 @@ public record RegistryRequest(String realm, RegistryCommand command) {
         progress.branch().write(out);
     }
 
-    /** Returns the byte for a kind. Journals contain it, so it never changes. */
-    private static int code(RegistryCommand.Kind kind) {
-        return switch (kind) {
-            case OPEN -> 1;
-            case CLOSE -> 2;
-            case DECIDE -> 3;
-            case RESOLVE -> 4;
-            case REPORT -> 5;
-            case SWEEP -> 6;
-            case READ -> 7;
-            case ABORT -> 8;
-            case FORGET -> 9;
-            case DELEGATE -> 10;
-            case SETTLE -> 11;
-            case RELOCATE -> 12;
+    private static Code code(RegistryCommand command) {
+        return switch (command) {
+            case RegistryCommand.Open _ -> Code.OPEN;
+            case RegistryCommand.Close _ -> Code.CLOSE;
+            case RegistryCommand.Decide _ -> Code.DECIDE;
+            case RegistryCommand.Resolve _ -> Code.RESOLVE;
+            case RegistryCommand.Report _ -> Code.REPORT;
+            case RegistryCommand.Sweep _ -> Code.SWEEP;
+            case RegistryCommand.Read _ -> Code.READ;
+            case RegistryCommand.Abort _ -> Code.ABORT;
+            case RegistryCommand.Forget _ -> Code.FORGET;
+            case RegistryCommand.Delegate _ -> Code.DELEGATE;
+            case RegistryCommand.Settle _ -> Code.SETTLE;
+            case RegistryCommand.Relocate _ -> Code.RELOCATE;
         };
     }
 
-    private static RegistryCommand.Kind kind(int code) throws MalformedBytesException {
-        for (RegistryCommand.Kind kind : KINDS) {
-            if (code(kind) == code) {
-                return kind;
-            }
+    private static Code readCode(ByteReader in) throws MalformedBytesException {
+        int number = in.readByte();
+        if (number < 1 || number > CODES.length) {
+            throw new MalformedBytesException("command " + number + " of the outcome registry");
         }
-        throw new MalformedBytesException("command " + code + " of the outcome registry");
+        return CODES[number - 1];
     }
 
     /** Reads a request, and checks its names and sizes. */
@@ -129,7 +135,7 @@ public record RegistryRequest(String realm, RegistryCommand command) {
     }
 
     private static RegistryCommand command(ByteReader in) throws MalformedBytesException {
-        return switch (kind(in.readByte())) {
+        return switch (readCode(in)) {
             case OPEN -> new RegistryCommand.Open(RegistryLimits.readName(in), in.readLong());
             case CLOSE -> new RegistryCommand.Close(EpochId.read(in));
             case DECIDE -> new RegistryCommand.Decide(GlobalId.read(in), prepared(in));

@@ -106,10 +106,17 @@ final class RegistryClients implements ClientSide {
     }
 
     private static int permission(RegistryCommand command) {
-        return switch (command.kind()) {
-            case ABORT, FORGET, RELOCATE -> Acl.ADMIN;
-            case READ -> Acl.READ;
-            case OPEN, CLOSE, DECIDE, DELEGATE, SETTLE, RESOLVE, REPORT, SWEEP -> Acl.WRITE;
+        return switch (command) {
+            case RegistryCommand.Abort _, RegistryCommand.Forget _, RegistryCommand.Relocate _ -> Acl.ADMIN;
+            case RegistryCommand.Read _ -> Acl.READ;
+            case RegistryCommand.Open _,
+                    RegistryCommand.Close _,
+                    RegistryCommand.Decide _,
+                    RegistryCommand.Delegate _,
+                    RegistryCommand.Settle _,
+                    RegistryCommand.Resolve _,
+                    RegistryCommand.Report _,
+                    RegistryCommand.Sweep _ -> Acl.WRITE;
         };
     }
 

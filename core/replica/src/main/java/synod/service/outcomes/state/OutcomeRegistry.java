@@ -91,7 +91,7 @@ public final class OutcomeRegistry implements StateMachine {
         if (turn.featureLevel() < request.command().featureLevel()) {
             if (!turn.followsLostSlot()) {
                 throw new MalformedBytesException("the registry command "
-                        + request.command().kind() + " at feature level " + turn.featureLevel());
+                        + request.command().getClass().getSimpleName() + " at feature level " + turn.featureLevel());
             }
             // A recovery has lost the raise of the level. The operator can repeat the command.
             return;

@@ -43,37 +43,29 @@ final class RealmCommands {
     }
 
     RegistryReply execute(RegistryCommand command, long session, LongPredicate isSessionOpen) {
-        switch (command.kind()) {
-            case OPEN -> {
+        switch (command) {
+            case RegistryCommand.Open open -> {
                 sweep(isSessionOpen);
-                open(((RegistryCommand.Open) command).instance(), session);
+                open(open.instance(), session);
             }
-            case CLOSE -> close(((RegistryCommand.Close) command).epoch());
-            case DECIDE -> rulings.add(decide((RegistryCommand.Decide) command, ""));
-            case DELEGATE -> {
-                RegistryCommand.Delegate delegate = (RegistryCommand.Delegate) command;
+            case RegistryCommand.Close close -> close(close.epoch());
+            case RegistryCommand.Decide decide -> rulings.add(decide(decide, ""));
+            case RegistryCommand.Delegate delegate ->
                 rulings.add(decide(new RegistryCommand.Decide(delegate.id(), delegate.branches()), delegate.marker()));
-            }
-            case SETTLE -> rulings.add(settle((RegistryCommand.Settle) command));
-            case RESOLVE -> {
-                RegistryCommand.Resolve resolve = (RegistryCommand.Resolve) command;
+            case RegistryCommand.Settle settle -> rulings.add(settle(settle));
+            case RegistryCommand.Resolve resolve ->
                 resolve.ids().forEach(id -> answer(id, resolve(id, id.epoch().equals(resolve.sender()), "")));
-            }
-            case REPORT -> {
-                RegistryCommand.Report report = (RegistryCommand.Report) command;
+            case RegistryCommand.Report report ->
                 report.branches().forEach(progress -> report(report.sender(), progress));
-            }
-            case SWEEP -> {
+            case RegistryCommand.Sweep _ -> {
                 sweep(isSessionOpen);
                 epochs = realm.epochs();
             }
-            case READ -> read(((RegistryCommand.Read) command).after());
-            case ABORT -> {
-                RegistryCommand.Abort abort = (RegistryCommand.Abort) command;
+            case RegistryCommand.Read read -> read(read.after());
+            case RegistryCommand.Abort abort ->
                 answer(abort.id(), resolve(abort.id(), true, RegistryLimits.printable(abort.note())));
-            }
-            case FORGET -> forget((RegistryCommand.Forget) command);
-            case RELOCATE -> relocate((RegistryCommand.Relocate) command);
+            case RegistryCommand.Forget forget -> forget(forget);
+            case RegistryCommand.Relocate relocate -> relocate(relocate);
         }
         RegistryRule.BOUNDED.check(realm.items() <= allowedItems, realm.name);
         return new RegistryReply(realm.lastOrder, rulings, entries, epochs);

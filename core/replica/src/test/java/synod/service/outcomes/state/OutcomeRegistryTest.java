@@ -269,7 +269,9 @@ final class OutcomeRegistryTest {
                 new RegistryCommand.Settle(id, true),
                 new RegistryCommand.Relocate(id, "a", Fingerprint.UNKNOWN, Fingerprint.of(-1), "moved"));
 
-        assertThat(byCode).map(RegistryCommand::kind).containsExactlyInAnyOrder(RegistryCommand.Kind.values());
+        assertThat(byCode)
+                .<Class<?>>map(RegistryCommand::getClass)
+                .containsExactlyInAnyOrder(RegistryCommand.class.getPermittedSubclasses());
         for (int i = 0; i < byCode.size(); i++) {
             RegistryRequest request = new RegistryRequest("bank", byCode.get(i));
             ByteReader in = new ByteReader(request.encode());
