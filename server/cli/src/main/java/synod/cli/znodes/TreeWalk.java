@@ -116,16 +116,17 @@ public final class TreeWalk {
         places.add(new Unread(root, root, 0));
         try {
             while (!places.isEmpty()) {
-                if (places.peek() instanceof Unread) {
-                    readAhead();
-                    continue;
-                }
-                Place first = places.remove();
-                if (first instanceof Ready ready) {
-                    count(ready.znode);
-                    visitor.visit(ready.znode);
-                } else {
-                    takeChild((Rest) first);
+                switch (places.element()) {
+                    case Unread _ -> readAhead();
+                    case Ready ready -> {
+                        places.remove();
+                        count(ready.znode);
+                        visitor.visit(ready.znode);
+                    }
+                    case Rest rest -> {
+                        places.remove();
+                        takeChild(rest);
+                    }
                 }
             }
         } finally {
@@ -205,13 +206,10 @@ public final class TreeWalk {
         List<Place> ready = new ArrayList<>();
         List<Unread> unread = new ArrayList<>();
         while (ready.size() + unread.size() < WINDOW && !places.isEmpty()) {
-            Place next = places.remove();
-            if (next instanceof Rest rest) {
-                takeChild(rest);
-            } else if (next instanceof Unread znode) {
-                unread.add(znode);
-            } else {
-                ready.add(next);
+            switch (places.remove()) {
+                case Rest rest -> takeChild(rest);
+                case Unread znode -> unread.add(znode);
+                case Ready next -> ready.add(next);
             }
         }
         places.addAll(ready);
