@@ -85,37 +85,29 @@ public final class PaxosCommit implements CommitProcess<Message, Record> {
     @Override
     public void step(long now, Event<Message> event, Effects<Message, Record, CommitAction> effects) {
         CountedEffects<Message, Record> out = new CountedEffects<>(effects, delivered);
-        switch (event.kind()) {
-            case RECEIVED -> {
-                Received<Message> received = (Received<Message>) event;
-                onMessage(now, received.from(), received.message(), out);
-            }
-            case TICK -> onTick(now, ((Tick<Message>) event).coin(), out);
-            case BEGIN -> {
-                Begin<Message> begin = (Begin<Message>) event;
+        switch (event) {
+            case Received<Message> received -> onMessage(now, received.from(), received.message(), out);
+            case Tick<Message> tick -> onTick(now, tick.coin(), out);
+            case Begin<Message> begin -> {
                 if (begin.transaction().origin().equals(self)) {
                     onBegin(now, begin, out);
                 } else {
                     participant.onBegin(now, begin, out);
                 }
             }
-            case OPENED -> {
-                TransactionId opened = ((Opened<Message>) event).transaction();
+            case Opened<Message>(TransactionId opened) -> {
                 requireOwn(opened);
                 registrar.open(opened);
             }
-            case JOINED -> participant.onJoined(now, ((Joined<Message>) event).transaction(), out);
-            case JOINING -> participant.onJoining(now, ((Joining<Message>) event).transaction(), out);
-            case VOTED -> {
-                Event.Voted<Message> voted = (Event.Voted<Message>) event;
-                participant.onVote(now, voted.transaction(), voted.vote(), out);
-            }
-            case ABANDON -> {
-                TransactionId abandoned = ((Abandon<Message>) event).transaction();
+            case Joined<Message> joined -> participant.onJoined(now, joined.transaction(), out);
+            case Joining<Message> joining -> participant.onJoining(now, joining.transaction(), out);
+            case Event.Voted<Message> voted -> participant.onVote(now, voted.transaction(), voted.vote(), out);
+            case Abandon<Message> abandon -> {
+                TransactionId abandoned = abandon.transaction();
                 registrar.close(abandoned);
                 participant.onAbandon(abandoned, out);
             }
-            case SUSPECTED, TRUSTED -> {
+            case Event.Suspected<?> _, Event.Trusted<?> _ -> {
                 // Paxos Commit uses no failure detector.
             }
         }

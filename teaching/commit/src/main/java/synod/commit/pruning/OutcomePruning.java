@@ -117,42 +117,35 @@ public final class OutcomePruning<M, R> implements CommitProcess<Message<M>, Rec
     public void step(long now, Event<Message<M>> event, Effects<Message<M>, Record<R>, CommitAction> effects) {
         CountedEffects<Message<M>, Record<R>> out = new CountedEffects<>(effects, delivered);
         InnerEffects innerEffects = new InnerEffects(out);
-        switch (event.kind()) {
-            case RECEIVED -> {
-                Event.Received<Message<M>> received = (Event.Received<Message<M>>) event;
-                onMessage(now, received.from(), received.message(), out);
-            }
-            case TICK -> inner.step(now, new Event.Tick<>(((Event.Tick<Message<M>>) event).coin()), innerEffects);
-            case BEGIN -> {
-                Event.Begin<Message<M>> begin = (Event.Begin<Message<M>>) event;
+        switch (event) {
+            case Event.Received<Message<M>> received -> onMessage(now, received.from(), received.message(), out);
+            case Event.Tick<Message<M>> tick -> inner.step(now, new Event.Tick<>(tick.coin()), innerEffects);
+            case Event.Begin<Message<M>> begin ->
                 begin(now, begin.transaction(), new Event.Begin<>(begin.transaction(), begin.participants()), out);
-            }
-            case OPENED -> {
-                TransactionId id = ((Event.Opened<Message<M>>) event).transaction();
+            case Event.Opened<Message<M>> opened -> {
+                TransactionId id = opened.transaction();
                 begin(now, id, new Event.Opened<>(id), out);
             }
-            case JOINED -> {
-                TransactionId id = ((Event.Joined<Message<M>>) event).transaction();
+            case Event.Joined<Message<M>> joined -> {
+                TransactionId id = joined.transaction();
                 join(now, id, new Event.Joined<>(id), out);
             }
-            case JOINING -> {
-                TransactionId id = ((Event.Joining<Message<M>>) event).transaction();
+            case Event.Joining<Message<M>> joining -> {
+                TransactionId id = joining.transaction();
                 join(now, id, new Event.Joining<>(id), out);
             }
-            case VOTED -> {
-                Event.Voted<Message<M>> voted = (Event.Voted<Message<M>>) event;
+            case Event.Voted<Message<M>> voted ->
                 inner.step(now, new Event.Voted<>(voted.transaction(), voted.vote()), innerEffects);
-            }
-            case ABANDON -> {
-                TransactionId id = ((Event.Abandon<Message<M>>) event).transaction();
+            case Event.Abandon<Message<M>> abandon -> {
+                TransactionId id = abandon.transaction();
                 inner.step(now, new Event.Abandon<>(id), innerEffects);
             }
-            case SUSPECTED -> {
-                NodeId process = ((Event.Suspected<Message<M>>) event).process();
+            case Event.Suspected<Message<M>> suspected -> {
+                NodeId process = suspected.process();
                 inner.step(now, new Event.Suspected<>(process), innerEffects);
             }
-            case TRUSTED -> {
-                NodeId process = ((Event.Trusted<Message<M>>) event).process();
+            case Event.Trusted<Message<M>> trusted -> {
+                NodeId process = trusted.process();
                 inner.step(now, new Event.Trusted<>(process), innerEffects);
             }
         }

@@ -73,40 +73,34 @@ public final class ThreePhase implements CommitProcess<Message, Record> {
     @Override
     public void step(long now, Event<Message> event, Effects<Message, Record, CommitAction> effects) {
         CountedEffects<Message, Record> out = new CountedEffects<>(effects, delivered);
-        switch (event.kind()) {
-            case RECEIVED -> {
-                Received<Message> received = (Received<Message>) event;
-                onMessage(now, received.from(), received.message(), out);
-            }
-            case TICK -> {
+        switch (event) {
+            case Received<Message> received -> onMessage(now, received.from(), received.message(), out);
+            case Tick<Message> tick -> {
                 coordinator.onTick(now, out);
-                participant.onTick(now, ((Tick<Message>) event).coin(), out);
+                participant.onTick(now, tick.coin(), out);
             }
-            case BEGIN -> {
-                Begin<Message> begin = (Begin<Message>) event;
+            case Begin<Message> begin -> {
                 if (begin.transaction().origin().equals(self)) {
                     coordinator.onBegin(now, begin, out);
                 } else {
                     participant.onBegin(begin, out);
                 }
             }
-            case JOINED -> participant.onJoined(now, ((Joined<Message>) event).transaction(), out);
-            case VOTED -> {
-                Event.Voted<Message> voted = (Event.Voted<Message>) event;
-                participant.onVote(now, voted.transaction(), voted.vote(), out);
-            }
-            case ABANDON -> participant.onAbandon(((Abandon<Message>) event).transaction(), out);
-            case SUSPECTED -> {
-                NodeId process = ((Suspected<Message>) event).process();
+            case Joined<Message> joined -> participant.onJoined(now, joined.transaction(), out);
+            case Event.Voted<Message> voted -> participant.onVote(now, voted.transaction(), voted.vote(), out);
+            case Abandon<Message> abandon -> participant.onAbandon(abandon.transaction(), out);
+            case Suspected<Message> suspected -> {
+                NodeId process = suspected.process();
                 coordinator.onSuspected(process, out);
                 participant.onSuspected(process, out);
             }
-            case TRUSTED -> {
-                NodeId process = ((Trusted<Message>) event).process();
+            case Trusted<Message> trusted -> {
+                NodeId process = trusted.process();
                 coordinator.onTrusted(process);
                 participant.onTrusted(process);
             }
-            case OPENED, JOINING -> throw new IllegalArgumentException("three-phase commit has no registrar: " + event);
+            case Event.Opened<?> _, Event.Joining<?> _ ->
+                throw new IllegalArgumentException("three-phase commit has no registrar: " + event);
         }
         delivered = out.delivered();
     }

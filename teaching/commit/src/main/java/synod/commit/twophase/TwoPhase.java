@@ -69,31 +69,25 @@ public final class TwoPhase implements CommitProcess<Message, Record> {
     @Override
     public void step(long now, Event<Message> event, Effects<Message, Record, CommitAction> effects) {
         CountedEffects<Message, Record> out = new CountedEffects<>(effects, delivered);
-        switch (event.kind()) {
-            case RECEIVED -> {
-                Received<Message> received = (Received<Message>) event;
-                onMessage(now, received.from(), received.message(), out);
-            }
-            case TICK -> {
+        switch (event) {
+            case Received<Message> received -> onMessage(now, received.from(), received.message(), out);
+            case Event.Tick<?> _ -> {
                 coordinator.onTick(now, out);
                 participant.onTick(now, out);
             }
-            case BEGIN -> {
-                Begin<Message> begin = (Begin<Message>) event;
+            case Begin<Message> begin -> {
                 if (begin.transaction().origin().equals(self)) {
                     coordinator.onBegin(now, begin, out);
                 } else {
                     participant.onBegin(now, begin, out);
                 }
             }
-            case JOINED -> participant.onJoined(now, ((Joined<Message>) event).transaction(), out);
-            case VOTED -> {
-                Event.Voted<Message> voted = (Event.Voted<Message>) event;
-                participant.onVote(now, voted.transaction(), voted.vote(), out);
-            }
-            case ABANDON -> participant.onAbandon(((Abandon<Message>) event).transaction(), out);
-            case OPENED, JOINING -> throw new IllegalArgumentException("two-phase commit has no registrar: " + event);
-            case SUSPECTED, TRUSTED -> {
+            case Joined<Message> joined -> participant.onJoined(now, joined.transaction(), out);
+            case Event.Voted<Message> voted -> participant.onVote(now, voted.transaction(), voted.vote(), out);
+            case Abandon<Message> abandon -> participant.onAbandon(abandon.transaction(), out);
+            case Event.Opened<?> _, Event.Joining<?> _ ->
+                throw new IllegalArgumentException("two-phase commit has no registrar: " + event);
+            case Event.Suspected<?> _, Event.Trusted<?> _ -> {
                 // Two-phase commit uses no failure detector.
             }
         }
