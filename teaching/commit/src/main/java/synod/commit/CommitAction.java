@@ -5,47 +5,20 @@ import synod.kernel.NodeId;
 
 /** An action that a commit process requests from the local resource or from the application. */
 public sealed interface CommitAction {
-    /** Kinds of actions. */
-    enum Kind {
-        PREPARE_RESOURCE,
-        CONCLUDE,
-        ENLISTED,
-        CLOSED,
-        REPORT
-    }
-
-    /** Returns the kind, for switches that must handle every kind. */
-    Kind kind();
-
     /** Returns the transaction of this action. */
     TransactionId transaction();
 
     /** The resource must write its undo and redo data to the journal, and answer with {@link Event.Voted}. */
-    record PrepareResource(TransactionId transaction) implements CommitAction {
-        @Override
-        public Kind kind() {
-            return Kind.PREPARE_RESOURCE;
-        }
-    }
+    record PrepareResource(TransactionId transaction) implements CommitAction {}
 
     /**
      * The resource must keep or undo its changes, and then release its locks. After a restart this action can be repeated:
      * the second time must have no effect.
      */
-    record Conclude(TransactionId transaction, Outcome outcome) implements CommitAction {
-        @Override
-        public Kind kind() {
-            return Kind.CONCLUDE;
-        }
-    }
+    record Conclude(TransactionId transaction, Outcome outcome) implements CommitAction {}
 
     /** The application may rely on its work here: the registrar has added this participant. */
-    record Enlisted(TransactionId transaction) implements CommitAction {
-        @Override
-        public Kind kind() {
-            return Kind.ENLISTED;
-        }
-    }
+    record Enlisted(TransactionId transaction) implements CommitAction {}
 
     /**
      * The list of participants of an open transaction is final. A process that is not in the list must undo its work.
@@ -57,20 +30,10 @@ public sealed interface CommitAction {
         public Closed {
             participants = List.copyOf(participants);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.CLOSED;
-        }
     }
 
     /** The application receives the result of its transaction. */
-    record Report(TransactionId transaction, Result result) implements CommitAction {
-        @Override
-        public Kind kind() {
-            return Kind.REPORT;
-        }
-    }
+    record Report(TransactionId transaction, Result result) implements CommitAction {}
 
     /** Result of a transaction for the application. */
     enum Result {

@@ -278,10 +278,10 @@ public final class Participant<M, R> {
     }
 
     private void perform(CommitAction action) {
-        switch (action.kind()) {
-            case CONCLUDE -> conclude((Conclude) action);
-            case REPORT -> port.report(action.transaction(), ((Report) action).result());
-            case PREPARE_RESOURCE, ENLISTED, CLOSED ->
+        switch (action) {
+            case Conclude conclude -> conclude(conclude);
+            case Report report -> port.report(action.transaction(), report.result());
+            case CommitAction.PrepareResource _, CommitAction.Enlisted _, CommitAction.Closed _ ->
                 throw new IllegalStateException("not a waiting action: " + action);
         }
     }
@@ -333,14 +333,14 @@ public final class Participant<M, R> {
 
         @Override
         public void deliver(long position, CommitAction action) {
-            switch (action.kind()) {
-                case PREPARE_RESOURCE -> {
+            switch (action) {
+                case CommitAction.PrepareResource _ -> {
                     // Perform it now: it has no effect outside this process.
                     Vote vote = store.prepare(action.transaction(), protocol.allowsReadOnlyVotes());
                     inbox.add(new Event.Voted<>(action.transaction(), vote));
                 }
-                case CONCLUDE, REPORT -> outbox.hold(journal.last(), () -> perform(action));
-                case ENLISTED, CLOSED ->
+                case Conclude _, Report _ -> outbox.hold(journal.last(), () -> perform(action));
+                case CommitAction.Enlisted _, CommitAction.Closed _ ->
                     throw new IllegalStateException("a participant with a store has no open transactions: " + action);
             }
         }

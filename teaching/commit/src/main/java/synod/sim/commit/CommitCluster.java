@@ -501,24 +501,24 @@ public final class CommitCluster<M, R> {
 
     private void perform(Host host, CommitAction action) {
         TransactionId transaction = action.transaction();
-        switch (action.kind()) {
-            case PREPARE_RESOURCE -> {
+        switch (action) {
+            case CommitAction.PrepareResource _ -> {
                 Vote vote = votes.of(host.id, transaction);
                 if (vote != null) {
                     answer(host, transaction, vote);
                 }
             }
-            case CONCLUDE -> {
-                Outcome outcome = ((Conclude) action).outcome();
+            case Conclude conclude -> {
+                Outcome outcome = conclude.outcome();
                 host.locked.remove(transaction);
                 delays = Math.max(delays, host.delays);
                 // The listener comes first, so that it also sees an outcome that violates a rule.
                 listener.concluded(host.id, transaction, outcome);
                 checker.concluded(transaction, host.id, outcome);
             }
-            case ENLISTED -> checker.enlisted(transaction, host.id);
-            case CLOSED -> checker.closed(transaction, ((Closed) action).participants());
-            case REPORT -> checker.reported(transaction, ((Report) action).result());
+            case CommitAction.Enlisted _ -> checker.enlisted(transaction, host.id);
+            case Closed closed -> checker.closed(transaction, closed.participants());
+            case Report report -> checker.reported(transaction, report.result());
         }
     }
 
