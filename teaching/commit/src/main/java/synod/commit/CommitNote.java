@@ -6,45 +6,17 @@ import synod.kernel.Note;
 
 /** A fact that a commit process reports to operators and tests. */
 public sealed interface CommitNote extends Note {
-    /** Kinds of notes. */
-    enum Kind {
-        IGNORED,
-        STATE_CHANGED,
-        DECISION_MADE,
-        IN_DOUBT,
-        ENDED,
-        UNEXPLAINED_COMMIT
-    }
-
-    /** Returns the kind, for switches that must handle every kind. */
-    Kind kind();
-
     /** Returns the transaction of this note. */
     TransactionId transaction();
 
     /** The process ignored a message or a request. */
-    record Ignored(TransactionId transaction, Object what, Reason reason) implements CommitNote {
-        @Override
-        public Kind kind() {
-            return Kind.IGNORED;
-        }
-    }
+    record Ignored(TransactionId transaction, Object what, Reason reason) implements CommitNote {}
 
     /** The local participant changed its state. */
-    record StateChanged(TransactionId transaction, String state) implements CommitNote {
-        @Override
-        public Kind kind() {
-            return Kind.STATE_CHANGED;
-        }
-    }
+    record StateChanged(TransactionId transaction, String state) implements CommitNote {}
 
     /** The local coordinator or leader decided the outcome. */
-    record DecisionMade(TransactionId transaction, Outcome outcome, String why) implements CommitNote {
-        @Override
-        public Kind kind() {
-            return Kind.DECISION_MADE;
-        }
-    }
+    record DecisionMade(TransactionId transaction, Outcome outcome, String why) implements CommitNote {}
 
     /**
      * The local participant voted yes and does not know the outcome. It keeps its locks and asks other processes.
@@ -52,31 +24,16 @@ public sealed interface CommitNote extends Note {
      * @param sinceNanos the time of the vote, on the participant's clock
      * @param asking the processes that it asks now
      */
-    record InDoubt(TransactionId transaction, long sinceNanos, List<NodeId> asking) implements CommitNote {
-        @Override
-        public Kind kind() {
-            return Kind.IN_DOUBT;
-        }
-    }
+    record InDoubt(TransactionId transaction, long sinceNanos, List<NodeId> asking) implements CommitNote {}
 
     /** All participants have acknowledged the outcome, and the coordinator forgets the transaction. */
-    record Ended(TransactionId transaction) implements CommitNote {
-        @Override
-        public Kind kind() {
-            return Kind.ENDED;
-        }
-    }
+    record Ended(TransactionId transaction) implements CommitNote {}
 
     /**
      * A participant must commit a transaction that it does not know. It does not acknowledge this commit. The participant
      * has lost its journal, or the sender has an error: an operator must check both.
      */
-    record UnexplainedCommit(TransactionId transaction, NodeId from) implements CommitNote {
-        @Override
-        public Kind kind() {
-            return Kind.UNEXPLAINED_COMMIT;
-        }
-    }
+    record UnexplainedCommit(TransactionId transaction, NodeId from) implements CommitNote {}
 
     /** Reason to ignore a message or a request. */
     enum Reason {

@@ -371,11 +371,10 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
     }
 
     private void noted(int node, CommitNote note) {
-        switch (note.kind()) {
-            case STATE_CHANGED ->
-                become(node, ((CommitNote.StateChanged) note).state().toLowerCase(Locale.ROOT));
-            case DECISION_MADE -> {
-                CommitNote.DecisionMade decision = (CommitNote.DecisionMade) note;
+        switch (note) {
+            case CommitNote.StateChanged stateChanged ->
+                become(node, stateChanged.state().toLowerCase(Locale.ROOT));
+            case CommitNote.DecisionMade decision -> {
                 String word = decision.outcome().name().toLowerCase(Locale.ROOT);
                 recorder.event(
                         Kind.NOTE,
@@ -384,18 +383,18 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
                         named(decision.why()),
                         CommitMessageText.tone(word));
             }
-            case IN_DOUBT -> {
-                String asked = named("asks " + ((CommitNote.InDoubt) note).asking());
+            case CommitNote.InDoubt inDoubt -> {
+                String asked = named("asks " + inDoubt.asking());
                 recorder.event(Kind.NOTE, node, "in doubt", asked, CommitMessageText.tone("prepared"));
             }
-            case IGNORED -> {
-                String reason = ((CommitNote.Ignored) note).reason().name().toLowerCase(Locale.ROOT);
+            case CommitNote.Ignored ignored -> {
+                String reason = ignored.reason().name().toLowerCase(Locale.ROOT);
                 recorder.event(Kind.NOTE, node, "ignored", named(reason.replace('_', ' ')), Tone.PLAIN);
             }
-            case UNEXPLAINED_COMMIT ->
+            case CommitNote.UnexplainedCommit _ ->
                 recorder.event(
                         Kind.NOTE, node, "unexplained", "a commit message for an unknown transaction", Tone.PLAIN);
-            case ENDED -> {
+            case CommitNote.Ended _ -> {
                 // The lab shows only the outcome.
             }
         }
