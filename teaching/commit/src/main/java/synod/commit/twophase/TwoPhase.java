@@ -96,33 +96,33 @@ public final class TwoPhase implements CommitProcess<Message, Record> {
 
     private void onMessage(long now, NodeId from, Message message, CountedEffects<Message, Record> out) {
         boolean isOrigin = message.transaction().origin().equals(self);
-        if (!isOrigin && isForCoordinator(message.kind())) {
+        if (!isOrigin && isForCoordinator(message)) {
             out.note(new Ignored(message.transaction(), message, Reason.NOT_A_MEMBER));
             return;
         }
-        switch (message.kind()) {
-            case PREPARE -> participant.onPrepare(now, from, (Prepare) message, out);
-            case COMMIT_ONE_PHASE -> participant.onCommitOnePhase(now, from, (CommitOnePhase) message, out);
-            case DECIDED -> onDecided(from, (Decided) message, isOrigin, out);
-            case PRESUMED -> participant.onPresumed((Presumed) message, out);
-            case NO_IDEA -> participant.onNoIdea(from, (NoIdea) message, out);
-            case ASK -> {
+        switch (message) {
+            case Prepare prepare -> participant.onPrepare(now, from, prepare, out);
+            case CommitOnePhase commitOnePhase -> participant.onCommitOnePhase(now, from, commitOnePhase, out);
+            case Decided decided -> onDecided(from, decided, isOrigin, out);
+            case Presumed presumed -> participant.onPresumed(presumed, out);
+            case NoIdea noIdea -> participant.onNoIdea(from, noIdea, out);
+            case Ask ask -> {
                 if (isOrigin) {
-                    coordinator.onAsk(from, (Ask) message, out);
+                    coordinator.onAsk(from, ask, out);
                 } else {
-                    participant.onAsk(from, (Ask) message, out);
+                    participant.onAsk(from, ask, out);
                 }
             }
-            case REQUEST -> coordinator.onRequest(now, from, (Request) message, out);
-            case VOTED -> coordinator.onVoted(now, from, (Voted) message, out);
-            case ACKNOWLEDGED -> coordinator.onAcknowledged(from, (Acknowledged) message, out);
+            case Request request -> coordinator.onRequest(now, from, request, out);
+            case Voted voted -> coordinator.onVoted(now, from, voted, out);
+            case Acknowledged acknowledged -> coordinator.onAcknowledged(from, acknowledged, out);
         }
     }
 
-    private static boolean isForCoordinator(Message.Kind kind) {
-        return switch (kind) {
-            case REQUEST, VOTED, ACKNOWLEDGED -> true;
-            case PREPARE, COMMIT_ONE_PHASE, DECIDED, PRESUMED, ASK, NO_IDEA -> false;
+    private static boolean isForCoordinator(Message message) {
+        return switch (message) {
+            case Request _, Voted _, Acknowledged _ -> true;
+            case Prepare _, CommitOnePhase _, Decided _, Presumed _, Ask _, NoIdea _ -> false;
         };
     }
 

@@ -40,6 +40,19 @@ public final class TwoPhaseProtocol implements CommitProtocol<Message, Record> {
     private static final Outcome[] OUTCOMES = Outcome.values();
     private static final Vote[] VOTES = Vote.values();
 
+    /** The position of a constant is the first byte of a message. Append new ones. */
+    private enum MessageCode {
+        REQUEST,
+        PREPARE,
+        COMMIT_ONE_PHASE,
+        VOTED,
+        DECIDED,
+        PRESUMED,
+        ACKNOWLEDGED,
+        ASK,
+        NO_IDEA
+    }
+
     private final TwoPhaseSettings settings;
 
     /** Creates the protocol with settings that must be equal at all processes. */
@@ -77,28 +90,41 @@ public final class TwoPhaseProtocol implements CommitProtocol<Message, Record> {
 
     @Override
     public Bytes encodeMessage(Message message) {
-        ByteWriter out = Envelope.begin(message.kind(), message.transaction());
-        switch (message.kind()) {
-            case REQUEST -> {
-                Request request = (Request) message;
+        ByteWriter out = Envelope.begin(code(message), message.transaction());
+        switch (message) {
+            case Request request -> {
                 writeNodes(out, request.members());
                 out.writeBoolean(request.hasVoted());
             }
-            case PREPARE -> writeNodes(out, ((Prepare) message).members());
-            case VOTED -> writeEnum(out, ((Voted) message).vote());
-            case DECIDED -> writeEnum(out, ((Decided) message).outcome());
-            case PRESUMED -> writeEnum(out, ((Presumed) message).outcome());
-            case NO_IDEA -> out.writeBoolean(((NoIdea) message).isPrepared());
-            case COMMIT_ONE_PHASE, ACKNOWLEDGED, ASK -> {
+            case Prepare prepare -> writeNodes(out, prepare.members());
+            case Voted voted -> writeEnum(out, voted.vote());
+            case Decided decided -> writeEnum(out, decided.outcome());
+            case Presumed presumed -> writeEnum(out, presumed.outcome());
+            case NoIdea noIdea -> out.writeBoolean(noIdea.isPrepared());
+            case CommitOnePhase _, Acknowledged _, Ask _ -> {
                 // No other fields.
             }
         }
         return out.toBytes();
     }
 
+    private static MessageCode code(Message message) {
+        return switch (message) {
+            case Request _ -> MessageCode.REQUEST;
+            case Prepare _ -> MessageCode.PREPARE;
+            case CommitOnePhase _ -> MessageCode.COMMIT_ONE_PHASE;
+            case Voted _ -> MessageCode.VOTED;
+            case Decided _ -> MessageCode.DECIDED;
+            case Presumed _ -> MessageCode.PRESUMED;
+            case Acknowledged _ -> MessageCode.ACKNOWLEDGED;
+            case Ask _ -> MessageCode.ASK;
+            case NoIdea _ -> MessageCode.NO_IDEA;
+        };
+    }
+
     @Override
     public Message decodeMessage(Bytes bytes) throws MalformedBytesException {
-        return Envelope.read(bytes, Message.Kind.values(), (kind, id, in) -> switch (kind) {
+        return Envelope.read(bytes, MessageCode.values(), (kind, id, in) -> switch (kind) {
             case REQUEST -> new Request(id, readNodes(in), readBoolean(in));
             case PREPARE -> new Prepare(id, readNodes(in));
             case COMMIT_ONE_PHASE -> new CommitOnePhase(id);

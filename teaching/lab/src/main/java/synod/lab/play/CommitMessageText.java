@@ -64,15 +64,15 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
         };
     }
 
-    private static Tone tone(Outcome outcome) {
+    static Tone tone(Outcome outcome) {
         return outcome == Outcome.COMMITTED ? Tone.COMMITTED : Tone.ABORTED;
     }
 
-    private static Tone tone(Vote vote) {
+    static Tone tone(Vote vote) {
         return vote == Vote.NO ? Tone.ABORTED : Tone.PREPARED;
     }
 
-    private static String word(Vote vote) {
+    static String word(Vote vote) {
         return switch (vote) {
             case YES -> "yes";
             case NO -> "no";
@@ -80,7 +80,7 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
         };
     }
 
-    private static String word(Outcome outcome) {
+    static String word(Outcome outcome) {
         return outcome == Outcome.COMMITTED ? "commit" : "abort";
     }
 
@@ -90,30 +90,6 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
         }
         long attempt = ballot.round() >> INCARNATION_BITS;
         return (attempt == 0 ? ballot.round() : attempt) + ".n" + ballot.node();
-    }
-
-    static CommitMessageText<synod.commit.twophase.Message> twoPhase() {
-        return new CommitMessageText<>(
-                names(synod.commit.twophase.Message.Kind.values()), CommitMessageText::detail, CommitMessageText::tone);
-    }
-
-    private static String detail(synod.commit.twophase.Message message) {
-        return switch (message.kind()) {
-            case VOTED -> word(((synod.commit.twophase.Message.Voted) message).vote());
-            case DECIDED -> word(((synod.commit.twophase.Message.Decided) message).outcome());
-            case PRESUMED -> word(((synod.commit.twophase.Message.Presumed) message).outcome());
-            case NO_IDEA -> ((synod.commit.twophase.Message.NoIdea) message).isPrepared() ? "prepared too" : "";
-            case REQUEST, PREPARE, COMMIT_ONE_PHASE, ACKNOWLEDGED, ASK -> "";
-        };
-    }
-
-    private static Tone tone(synod.commit.twophase.Message message) {
-        return switch (message.kind()) {
-            case VOTED -> tone(((synod.commit.twophase.Message.Voted) message).vote());
-            case DECIDED -> tone(((synod.commit.twophase.Message.Decided) message).outcome());
-            case PRESUMED -> tone(((synod.commit.twophase.Message.Presumed) message).outcome());
-            case REQUEST, PREPARE, COMMIT_ONE_PHASE, ACKNOWLEDGED, ASK, NO_IDEA -> Tone.PLAIN;
-        };
     }
 
     static CommitMessageText<synod.commit.threephase.Message> threePhase() {

@@ -75,7 +75,7 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
     }
 
     private static ProtocolRun twoPhase(Presumption presumption, Scenario scenario, Recorder recorder, long seed) {
-        return new CommitRun<>(Protocols.twoPhase(presumption), CommitMessageText.twoPhase(), scenario, recorder, seed);
+        return new CommitRun<>(Protocols.twoPhase(presumption), TwoPhaseText.create(), scenario, recorder, seed);
     }
 
     private static ProtocolRun threePhase(ThreePhaseVariant variant, Scenario scenario, Recorder recorder, long seed) {
