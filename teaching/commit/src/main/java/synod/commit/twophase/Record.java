@@ -8,18 +8,6 @@ import synod.kernel.NodeId;
 /** A record that a process of two-phase commit needs after a restart. */
 @SuppressWarnings("JavaLangClash") // Each protocol package has this name; java.lang.Record is never used here.
 public sealed interface Record {
-    /** Kinds of records. The position of a kind is its code in the journal format: append new kinds. */
-    enum Kind {
-        MEMBERS,
-        DECISION,
-        ENDED,
-        PREPARED,
-        CONCLUDED
-    }
-
-    /** Returns the kind, for switches that must handle every kind. */
-    Kind kind();
-
     /** Returns the transaction of this record. */
     TransactionId transaction();
 
@@ -27,46 +15,21 @@ public sealed interface Record {
      * Coordinator with presumed commit: the participants that it is about to ask. If no record of an outcome follows, the
      * transaction is aborted.
      */
-    record Members(TransactionId transaction, List<NodeId> members) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.MEMBERS;
-        }
-    }
+    record Members(TransactionId transaction, List<NodeId> members) implements Record {}
 
     /**
      * Coordinator: the outcome. A transaction is committed when this record is durable.
      *
      * @param tell the participants that must receive the outcome
      */
-    record Decision(TransactionId transaction, Outcome outcome, List<NodeId> tell) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.DECISION;
-        }
-    }
+    record Decision(TransactionId transaction, Outcome outcome, List<NodeId> tell) implements Record {}
 
     /** Coordinator: all participants have acknowledged, and the other records of the transaction are obsolete. */
-    record Ended(TransactionId transaction) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.ENDED;
-        }
-    }
+    record Ended(TransactionId transaction) implements Record {}
 
     /** Participant: it is about to vote yes. */
-    record Prepared(TransactionId transaction, List<NodeId> members) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.PREPARED;
-        }
-    }
+    record Prepared(TransactionId transaction, List<NodeId> members) implements Record {}
 
     /** Participant: the outcome of its part. */
-    record Concluded(TransactionId transaction, Outcome outcome) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.CONCLUDED;
-        }
-    }
+    record Concluded(TransactionId transaction, Outcome outcome) implements Record {}
 }

@@ -55,12 +55,12 @@ public final class TwoPhase implements CommitProcess<Message, Record> {
             NodeId self, long incarnation, TwoPhaseSettings settings, List<Record> journal, long now) {
         TwoPhase restored = new TwoPhase(self, incarnation, settings);
         for (Record record : journal) {
-            switch (record.kind()) {
-                case MEMBERS -> restored.coordinator.restore((Record.Members) record, now);
-                case DECISION -> restored.coordinator.restore((Record.Decision) record, now);
-                case ENDED -> restored.coordinator.restore((Record.Ended) record);
-                case PREPARED -> restored.participant.restore((Record.Prepared) record, now);
-                case CONCLUDED -> restored.participant.restore((Record.Concluded) record, now);
+            switch (record) {
+                case Record.Members members -> restored.coordinator.restore(members, now);
+                case Record.Decision decision -> restored.coordinator.restore(decision, now);
+                case Record.Ended ended -> restored.coordinator.restore(ended);
+                case Record.Prepared prepared -> restored.participant.restore(prepared, now);
+                case Record.Concluded concluded -> restored.participant.restore(concluded, now);
             }
         }
         return restored;

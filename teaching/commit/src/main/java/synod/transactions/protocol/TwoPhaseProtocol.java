@@ -40,6 +40,15 @@ public final class TwoPhaseProtocol implements CommitProtocol<Message, Record> {
     private static final Outcome[] OUTCOMES = Outcome.values();
     private static final Vote[] VOTES = Vote.values();
 
+    /** The position of a constant is the first byte of a record. Append new ones. */
+    private enum RecordCode {
+        MEMBERS,
+        DECISION,
+        ENDED,
+        PREPARED,
+        CONCLUDED
+    }
+
     /** The position of a constant is the first byte of a message. Append new ones. */
     private enum MessageCode {
         REQUEST,
@@ -82,9 +91,9 @@ public final class TwoPhaseProtocol implements CommitProtocol<Message, Record> {
 
     @Override
     public @Nullable Outcome conclusion(Record record) {
-        return switch (record.kind()) {
-            case CONCLUDED -> ((Concluded) record).outcome();
-            case MEMBERS, DECISION, ENDED, PREPARED -> null;
+        return switch (record) {
+            case Concluded concluded -> concluded.outcome();
+            case Members _, Decision _, Ended _, Prepared _ -> null;
         };
     }
 
@@ -139,26 +148,35 @@ public final class TwoPhaseProtocol implements CommitProtocol<Message, Record> {
 
     @Override
     public Bytes encodeRecord(Record record) {
-        ByteWriter out = Envelope.begin(record.kind(), record.transaction());
-        switch (record.kind()) {
-            case MEMBERS -> writeNodes(out, ((Members) record).members());
-            case DECISION -> {
-                Decision decision = (Decision) record;
+        ByteWriter out = Envelope.begin(code(record), record.transaction());
+        switch (record) {
+            case Members members -> writeNodes(out, members.members());
+            case Decision decision -> {
                 writeEnum(out, decision.outcome());
                 writeNodes(out, decision.tell());
             }
-            case PREPARED -> writeNodes(out, ((Prepared) record).members());
-            case CONCLUDED -> writeEnum(out, ((Concluded) record).outcome());
-            case ENDED -> {
+            case Prepared prepared -> writeNodes(out, prepared.members());
+            case Concluded concluded -> writeEnum(out, concluded.outcome());
+            case Ended _ -> {
                 // No other fields.
             }
         }
         return out.toBytes();
     }
 
+    private static RecordCode code(Record record) {
+        return switch (record) {
+            case Members _ -> RecordCode.MEMBERS;
+            case Decision _ -> RecordCode.DECISION;
+            case Ended _ -> RecordCode.ENDED;
+            case Prepared _ -> RecordCode.PREPARED;
+            case Concluded _ -> RecordCode.CONCLUDED;
+        };
+    }
+
     @Override
     public Record decodeRecord(Bytes bytes) throws MalformedBytesException {
-        return Envelope.read(bytes, Record.Kind.values(), (kind, id, in) -> switch (kind) {
+        return Envelope.read(bytes, RecordCode.values(), (kind, id, in) -> switch (kind) {
             case MEMBERS -> new Members(id, readNodes(in));
             case DECISION -> new Decision(id, readEnum(in, OUTCOMES), readNodes(in));
             case ENDED -> new Ended(id);
