@@ -9,84 +9,32 @@ import synod.paxos.Ballot;
 
 /** A message of three-phase commit. */
 public sealed interface Message {
-    /** Kinds of messages. The position of a kind is its code in the message format: append new kinds. */
-    enum Kind {
-        PREPARE,
-        VOTED,
-        PRE_COMMIT,
-        PRE_ABORT,
-        ACKNOWLEDGED,
-        DECIDED,
-        INQUIRE,
-        STANDING,
-        REFUSED,
-        ASK
-    }
-
-    /** Returns the kind, for switches that must handle every kind. */
-    Kind kind();
-
     /** Returns the transaction of this message. */
     TransactionId transaction();
 
     /** The coordinator asks a participant for its vote. */
-    record Prepare(TransactionId transaction, List<NodeId> members) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.PREPARE;
-        }
-    }
+    record Prepare(TransactionId transaction, List<NodeId> members) implements Message {}
 
     /** A participant answers {@link Prepare}. */
-    record Voted(TransactionId transaction, Vote vote) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.VOTED;
-        }
-    }
+    record Voted(TransactionId transaction, Vote vote) implements Message {}
 
     /**
      * The coordinator announces that all participants voted yes, or a participant that leads the termination starts an
      * attempt to commit.
      */
-    record PreCommit(TransactionId transaction, Ballot election) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.PRE_COMMIT;
-        }
-    }
+    record PreCommit(TransactionId transaction, Ballot election) implements Message {}
 
     /** A participant that leads the termination starts an attempt to abort. */
-    record PreAbort(TransactionId transaction, Ballot election) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.PRE_ABORT;
-        }
-    }
+    record PreAbort(TransactionId transaction, Ballot election) implements Message {}
 
     /** A participant answers {@link PreCommit} or {@link PreAbort} with its phase. */
-    record Acknowledged(TransactionId transaction, Ballot election, Phase phase) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.ACKNOWLEDGED;
-        }
-    }
+    record Acknowledged(TransactionId transaction, Ballot election, Phase phase) implements Message {}
 
     /** Announces the outcome to a process that waits or asks. */
-    record Decided(TransactionId transaction, Outcome outcome) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.DECIDED;
-        }
-    }
+    record Decided(TransactionId transaction, Outcome outcome) implements Message {}
 
     /** A participant that leads the termination asks the others for their phases. */
-    record Inquire(TransactionId transaction, List<NodeId> members, Ballot election) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.INQUIRE;
-        }
-    }
+    record Inquire(TransactionId transaction, List<NodeId> members, Ballot election) implements Message {}
 
     /**
      * A participant answers {@link Inquire}.
@@ -95,26 +43,11 @@ public sealed interface Message {
      * @param isRecovering true if the sender has restarted since its vote and does not know the outcome
      */
     record Standing(TransactionId transaction, Ballot election, Phase phase, Ballot lastAttempt, boolean isRecovering)
-            implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.STANDING;
-        }
-    }
+            implements Message {}
 
     /** A participant refuses an election because it has taken part in a later one. */
-    record Refused(TransactionId transaction, Ballot election, Ballot lastElected) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.REFUSED;
-        }
-    }
+    record Refused(TransactionId transaction, Ballot election, Ballot lastElected) implements Message {}
 
     /** A process asks for the outcome. */
-    record Ask(TransactionId transaction) implements Message {
-        @Override
-        public Kind kind() {
-            return Kind.ASK;
-        }
-    }
+    record Ask(TransactionId transaction) implements Message {}
 }

@@ -108,33 +108,32 @@ public final class ThreePhase implements CommitProcess<Message, Record> {
     private void onMessage(long now, NodeId from, Message message, CountedEffects<Message, Record> out) {
         TransactionId id = message.transaction();
         boolean isOrigin = id.origin().equals(self);
-        switch (message.kind()) {
-            case PREPARE -> participant.onPrepare(now, from, (Prepare) message, out);
-            case PRE_COMMIT -> participant.onPreCommit(now, from, (PreCommit) message, out);
-            case PRE_ABORT -> participant.onPreAbort(now, from, (PreAbort) message, out);
-            case DECIDED -> onDecided(from, (Decided) message, isOrigin, out);
-            case INQUIRE -> participant.onInquire(now, from, (Inquire) message, out);
-            case STANDING -> participant.onStanding(from, (Standing) message, out);
-            case REFUSED -> participant.onRefused((Refused) message, out);
-            case ACKNOWLEDGED -> {
-                Acknowledged acknowledged = (Acknowledged) message;
+        switch (message) {
+            case Prepare prepare -> participant.onPrepare(now, from, prepare, out);
+            case PreCommit preCommit -> participant.onPreCommit(now, from, preCommit, out);
+            case PreAbort preAbort -> participant.onPreAbort(now, from, preAbort, out);
+            case Decided decided -> onDecided(from, decided, isOrigin, out);
+            case Inquire inquire -> participant.onInquire(now, from, inquire, out);
+            case Standing standing -> participant.onStanding(from, standing, out);
+            case Refused refused -> participant.onRefused(refused, out);
+            case Acknowledged acknowledged -> {
                 if (acknowledged.election().equals(Coordinator.first(id)) && isOrigin) {
                     coordinator.onAcknowledged(from, acknowledged, out);
                 } else {
                     participant.onAcknowledged(from, acknowledged, out);
                 }
             }
-            case ASK -> {
+            case Ask ask -> {
                 if (isOrigin) {
-                    coordinator.onAsk(from, (Ask) message, out);
+                    coordinator.onAsk(from, ask, out);
                 }
                 if (!isOrigin || participant.parts().knows(id)) {
-                    participant.onAsk(from, (Ask) message, out);
+                    participant.onAsk(from, ask, out);
                 }
             }
-            case VOTED -> {
+            case Voted voted -> {
                 if (isOrigin) {
-                    coordinator.onVoted(now, from, (Voted) message, out);
+                    coordinator.onVoted(now, from, voted, out);
                 } else {
                     out.note(new Ignored(id, message, Reason.NOT_A_MEMBER));
                 }

@@ -45,6 +45,20 @@ public final class ThreePhaseProtocol implements CommitProtocol<Message, Record>
     private static final Phase[] PHASES = Phase.values();
     private static final Vote[] VOTES = Vote.values();
 
+    /** The position of a constant is the first byte of a message. Append new ones. */
+    private enum MessageCode {
+        PREPARE,
+        VOTED,
+        PRE_COMMIT,
+        PRE_ABORT,
+        ACKNOWLEDGED,
+        DECIDED,
+        INQUIRE,
+        STANDING,
+        REFUSED,
+        ASK
+    }
+
     private final ThreePhaseSettings settings;
 
     /** Creates the protocol with settings that must be equal at all processes. */
@@ -82,45 +96,56 @@ public final class ThreePhaseProtocol implements CommitProtocol<Message, Record>
 
     @Override
     public Bytes encodeMessage(Message message) {
-        ByteWriter out = Envelope.begin(message.kind(), message.transaction());
-        switch (message.kind()) {
-            case PREPARE -> writeNodes(out, ((Prepare) message).members());
-            case VOTED -> writeEnum(out, ((Voted) message).vote());
-            case PRE_COMMIT -> writeBallot(out, ((PreCommit) message).election());
-            case PRE_ABORT -> writeBallot(out, ((PreAbort) message).election());
-            case ACKNOWLEDGED -> {
-                Acknowledged acknowledged = (Acknowledged) message;
+        ByteWriter out = Envelope.begin(code(message), message.transaction());
+        switch (message) {
+            case Prepare prepare -> writeNodes(out, prepare.members());
+            case Voted voted -> writeEnum(out, voted.vote());
+            case PreCommit preCommit -> writeBallot(out, preCommit.election());
+            case PreAbort preAbort -> writeBallot(out, preAbort.election());
+            case Acknowledged acknowledged -> {
                 writeBallot(out, acknowledged.election());
                 writeEnum(out, acknowledged.phase());
             }
-            case DECIDED -> writeEnum(out, ((Decided) message).outcome());
-            case INQUIRE -> {
-                Inquire inquire = (Inquire) message;
+            case Decided decided -> writeEnum(out, decided.outcome());
+            case Inquire inquire -> {
                 writeNodes(out, inquire.members());
                 writeBallot(out, inquire.election());
             }
-            case STANDING -> {
-                Standing standing = (Standing) message;
+            case Standing standing -> {
                 writeBallot(out, standing.election());
                 writeEnum(out, standing.phase());
                 writeBallot(out, standing.lastAttempt());
                 out.writeBoolean(standing.isRecovering());
             }
-            case REFUSED -> {
-                Refused refused = (Refused) message;
+            case Refused refused -> {
                 writeBallot(out, refused.election());
                 writeBallot(out, refused.lastElected());
             }
-            case ASK -> {
+            case Ask _ -> {
                 // No other fields.
             }
         }
         return out.toBytes();
     }
 
+    private static MessageCode code(Message message) {
+        return switch (message) {
+            case Prepare _ -> MessageCode.PREPARE;
+            case Voted _ -> MessageCode.VOTED;
+            case PreCommit _ -> MessageCode.PRE_COMMIT;
+            case PreAbort _ -> MessageCode.PRE_ABORT;
+            case Acknowledged _ -> MessageCode.ACKNOWLEDGED;
+            case Decided _ -> MessageCode.DECIDED;
+            case Inquire _ -> MessageCode.INQUIRE;
+            case Standing _ -> MessageCode.STANDING;
+            case Refused _ -> MessageCode.REFUSED;
+            case Ask _ -> MessageCode.ASK;
+        };
+    }
+
     @Override
     public Message decodeMessage(Bytes bytes) throws MalformedBytesException {
-        return Envelope.read(bytes, Message.Kind.values(), (kind, id, in) -> switch (kind) {
+        return Envelope.read(bytes, MessageCode.values(), (kind, id, in) -> switch (kind) {
             case PREPARE -> new Prepare(id, readNodes(in));
             case VOTED -> new Voted(id, readEnum(in, VOTES));
             case PRE_COMMIT -> new PreCommit(id, readBallot(in));

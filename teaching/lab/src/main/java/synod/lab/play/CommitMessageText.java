@@ -92,37 +92,6 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
         return (attempt == 0 ? ballot.round() : attempt) + ".n" + ballot.node();
     }
 
-    static CommitMessageText<synod.commit.threephase.Message> threePhase() {
-        List<String> kinds = names(synod.commit.threephase.Message.Kind.values());
-        kinds.set(kinds.indexOf("Prepare"), "CanCommit");
-        kinds.set(kinds.indexOf("Decided"), "doCommit");
-        kinds.add("Abort");
-        return new CommitMessageText<>(kinds, CommitMessageText::detail, CommitMessageText::tone);
-    }
-
-    private static String detail(synod.commit.threephase.Message message) {
-        return switch (message.kind()) {
-            case VOTED -> word(((synod.commit.threephase.Message.Voted) message).vote());
-            case STANDING ->
-                ((synod.commit.threephase.Message.Standing) message)
-                        .phase()
-                        .name()
-                        .toLowerCase(Locale.ROOT)
-                        .replace('_', '-');
-            case PREPARE, PRE_COMMIT, PRE_ABORT, ACKNOWLEDGED, DECIDED, INQUIRE, REFUSED, ASK -> "";
-        };
-    }
-
-    private static Tone tone(synod.commit.threephase.Message message) {
-        return switch (message.kind()) {
-            case VOTED -> tone(((synod.commit.threephase.Message.Voted) message).vote());
-            case DECIDED -> tone(((synod.commit.threephase.Message.Decided) message).outcome());
-            case PRE_COMMIT -> Tone.PRE_COMMITTED;
-            case PRE_ABORT -> Tone.PRE_ABORTED;
-            case PREPARE, ACKNOWLEDGED, INQUIRE, STANDING, REFUSED, ASK -> Tone.PLAIN;
-        };
-    }
-
     /** Messages of a ballot above 0 have the colour of the ballot. */
     static CommitMessageText<synod.commit.paxos.Message> paxosCommit(Recorder recorder) {
         return new CommitMessageText<>(

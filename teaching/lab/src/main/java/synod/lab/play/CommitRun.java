@@ -79,7 +79,7 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
     }
 
     private static ProtocolRun threePhase(ThreePhaseVariant variant, Scenario scenario, Recorder recorder, long seed) {
-        return new CommitRun<>(Protocols.threePhase(variant), CommitMessageText.threePhase(), scenario, recorder, seed);
+        return new CommitRun<>(Protocols.threePhase(variant), ThreePhaseText.create(), scenario, recorder, seed);
     }
 
     private static ProtocolRun paxosCommit(Scenario scenario, Recorder recorder, long seed) {
