@@ -9,44 +9,17 @@ import synod.paxos.Ballot;
 /** A record that a process of three-phase commit needs after a restart. */
 @SuppressWarnings("JavaLangClash") // Each protocol package has this name; java.lang.Record is never used here.
 public sealed interface Record {
-    /** Kinds of records. The position of a kind is its code in the journal format: append new kinds. */
-    enum Kind {
-        ASKED,
-        ALL_YES,
-        DECISION,
-        PART,
-        CONCLUDED
-    }
-
-    /** Returns the kind, for switches that must handle every kind. */
-    Kind kind();
-
     /** Returns the transaction of this record. */
     TransactionId transaction();
 
     /** Coordinator: it is about to ask for votes. Skeen's state w. */
-    record Asked(TransactionId transaction, List<NodeId> members) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.ASKED;
-        }
-    }
+    record Asked(TransactionId transaction, List<NodeId> members) implements Record {}
 
     /** Coordinator: all participants voted yes, and it is about to announce this. Skeen's state p. */
-    record AllYes(TransactionId transaction, List<NodeId> members) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.ALL_YES;
-        }
-    }
+    record AllYes(TransactionId transaction, List<NodeId> members) implements Record {}
 
     /** Coordinator: the outcome. */
-    record Decision(TransactionId transaction, Outcome outcome) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.DECISION;
-        }
-    }
+    record Decision(TransactionId transaction, Outcome outcome) implements Record {}
 
     /**
      * Participant: its complete state between its vote and the outcome.
@@ -56,18 +29,8 @@ public sealed interface Record {
      * @param lastAttempt the election of the attempt that led to {@code phase}
      */
     record Part(TransactionId transaction, List<NodeId> members, Phase phase, Ballot lastElected, Ballot lastAttempt)
-            implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.PART;
-        }
-    }
+            implements Record {}
 
     /** Participant: the outcome of its part. */
-    record Concluded(TransactionId transaction, Outcome outcome) implements Record {
-        @Override
-        public Kind kind() {
-            return Kind.CONCLUDED;
-        }
-    }
+    record Concluded(TransactionId transaction, Outcome outcome) implements Record {}
 }

@@ -59,12 +59,12 @@ public final class ThreePhase implements CommitProcess<Message, Record> {
             NodeId self, long incarnation, ThreePhaseSettings settings, List<Record> journal, long now) {
         ThreePhase restored = new ThreePhase(self, incarnation, settings);
         for (Record record : journal) {
-            switch (record.kind()) {
-                case ASKED -> restored.coordinator.restore((Record.Asked) record, now);
-                case ALL_YES -> restored.coordinator.restore((Record.AllYes) record, now);
-                case DECISION -> restored.coordinator.restore((Record.Decision) record);
-                case PART -> restored.participant.restore((Record.Part) record, now);
-                case CONCLUDED -> restored.participant.restore((Record.Concluded) record, now);
+            switch (record) {
+                case Record.Asked asked -> restored.coordinator.restore(asked, now);
+                case Record.AllYes allYes -> restored.coordinator.restore(allYes, now);
+                case Record.Decision decision -> restored.coordinator.restore(decision);
+                case Record.Part part -> restored.participant.restore(part, now);
+                case Record.Concluded concluded -> restored.participant.restore(concluded, now);
             }
         }
         return restored;

@@ -45,6 +45,15 @@ public final class ThreePhaseProtocol implements CommitProtocol<Message, Record>
     private static final Phase[] PHASES = Phase.values();
     private static final Vote[] VOTES = Vote.values();
 
+    /** The position of a constant is the first byte of a record. Append new ones. */
+    private enum RecordCode {
+        ASKED,
+        ALL_YES,
+        DECISION,
+        PART,
+        CONCLUDED
+    }
+
     /** The position of a constant is the first byte of a message. Append new ones. */
     private enum MessageCode {
         PREPARE,
@@ -88,9 +97,9 @@ public final class ThreePhaseProtocol implements CommitProtocol<Message, Record>
 
     @Override
     public @Nullable Outcome conclusion(Record record) {
-        return switch (record.kind()) {
-            case CONCLUDED -> ((Concluded) record).outcome();
-            case ASKED, ALL_YES, DECISION, PART -> null;
+        return switch (record) {
+            case Concluded concluded -> concluded.outcome();
+            case Asked _, AllYes _, Decision _, Part _ -> null;
         };
     }
 
@@ -161,26 +170,35 @@ public final class ThreePhaseProtocol implements CommitProtocol<Message, Record>
 
     @Override
     public Bytes encodeRecord(Record record) {
-        ByteWriter out = Envelope.begin(record.kind(), record.transaction());
-        switch (record.kind()) {
-            case ASKED -> writeNodes(out, ((Asked) record).members());
-            case ALL_YES -> writeNodes(out, ((AllYes) record).members());
-            case DECISION -> writeEnum(out, ((Decision) record).outcome());
-            case PART -> {
-                Part part = (Part) record;
+        ByteWriter out = Envelope.begin(code(record), record.transaction());
+        switch (record) {
+            case Asked asked -> writeNodes(out, asked.members());
+            case AllYes allYes -> writeNodes(out, allYes.members());
+            case Decision decision -> writeEnum(out, decision.outcome());
+            case Part part -> {
                 writeNodes(out, part.members());
                 writeEnum(out, part.phase());
                 writeBallot(out, part.lastElected());
                 writeBallot(out, part.lastAttempt());
             }
-            case CONCLUDED -> writeEnum(out, ((Concluded) record).outcome());
+            case Concluded concluded -> writeEnum(out, concluded.outcome());
         }
         return out.toBytes();
     }
 
+    private static RecordCode code(Record record) {
+        return switch (record) {
+            case Asked _ -> RecordCode.ASKED;
+            case AllYes _ -> RecordCode.ALL_YES;
+            case Decision _ -> RecordCode.DECISION;
+            case Part _ -> RecordCode.PART;
+            case Concluded _ -> RecordCode.CONCLUDED;
+        };
+    }
+
     @Override
     public Record decodeRecord(Bytes bytes) throws MalformedBytesException {
-        return Envelope.read(bytes, Record.Kind.values(), (kind, id, in) -> switch (kind) {
+        return Envelope.read(bytes, RecordCode.values(), (kind, id, in) -> switch (kind) {
             case ASKED -> new Asked(id, readNodes(in));
             case ALL_YES -> new AllYes(id, readNodes(in));
             case DECISION -> new Decision(id, readEnum(in, OUTCOMES));
