@@ -151,40 +151,40 @@ public final class PaxosCommit implements CommitProcess<Message, Record> {
 
     private void onMessage(long now, NodeId from, Message message, CountedEffects<Message, Record> out) {
         TransactionId id = message.transaction();
-        switch (message.kind()) {
-            case JOIN -> {
+        switch (message) {
+            case Message.Join _ -> {
                 // If a member joins again, it has lost the first answer.
                 boolean isIn = registrar.join(id, from) || leader.hasMember(id, from);
                 // Safe before the disk: the list of participants is not durable.
                 out.sendAhead(from, new Counted(id, isIn));
             }
-            case COUNTED -> participant.onCounted((Counted) message, out);
-            case PREPARE -> participant.onPrepare(now, from, (Prepare) message, out);
-            case DECIDED -> participant.onDecided(from, (Decided) message, out);
-            case ACCEPTED -> onAccepted(now, from, (Accepted) message, out);
-            case REQUEST -> onRequest(now, from, (Request) message, out);
-            case DECLINED -> leader.onDeclined(now, from, id, out);
-            case PROMISE -> leader.onPromise(from, (Promise) message, out);
-            case REFUSED -> leader.onRefused(now, (Refused) message, out);
-            case ACKNOWLEDGED -> leader.onAcknowledged(now, from, (Acknowledged) message, out);
-            case ASK -> onAsk(now, from, (Ask) message, out);
-            case FORGET -> {
+            case Counted counted -> participant.onCounted(counted, out);
+            case Prepare prepare -> participant.onPrepare(now, from, prepare, out);
+            case Decided decided -> participant.onDecided(from, decided, out);
+            case Accepted accepted -> onAccepted(now, from, accepted, out);
+            case Request request -> onRequest(now, from, request, out);
+            case Message.Declined _ -> leader.onDeclined(now, from, id, out);
+            case Promise promise -> leader.onPromise(from, promise, out);
+            case Refused refused -> leader.onRefused(now, refused, out);
+            case Acknowledged acknowledged -> leader.onAcknowledged(now, from, acknowledged, out);
+            case Ask ask -> onAsk(now, from, ask, out);
+            case Forget forget -> {
                 if (isAcceptor) {
-                    acceptor.onForget((Forget) message, out);
+                    acceptor.onForget(forget, out);
                 }
                 leader.onForget(id);
             }
-            case LEAD -> {
+            case Lead lead -> {
                 if (isAcceptor) {
-                    acceptor.onLead(now, from, (Lead) message, out);
+                    acceptor.onLead(now, from, lead, out);
                 } else {
                     out.note(new Ignored(id, message, Reason.NOT_A_MEMBER));
                 }
             }
-            case ACCEPT -> {
+            case Accept accept -> {
                 if (isAcceptor) {
-                    acceptor.onAccept(now, from, (Accept) message, out);
-                    beginUnasked(now, from, (Accept) message, out);
+                    acceptor.onAccept(now, from, accept, out);
+                    beginUnasked(now, from, accept, out);
                 } else {
                     out.note(new Ignored(id, message, Reason.NOT_A_MEMBER));
                 }

@@ -53,6 +53,24 @@ import synod.paxos.Proposal;
 public final class PaxosCommitProtocol implements CommitProtocol<Message, Record> {
     private static final Outcome[] OUTCOMES = Outcome.values();
 
+    /** The position of a constant is the first byte of a message. Append new ones. */
+    private enum MessageCode {
+        REQUEST,
+        PREPARE,
+        DECLINED,
+        LEAD,
+        PROMISE,
+        REFUSED,
+        ACCEPT,
+        ACCEPTED,
+        DECIDED,
+        ACKNOWLEDGED,
+        ASK,
+        FORGET,
+        JOIN,
+        COUNTED
+    }
+
     private final PaxosCommitSettings settings;
 
     /** Creates the protocol with settings that must be equal at all processes. */
@@ -90,49 +108,63 @@ public final class PaxosCommitProtocol implements CommitProtocol<Message, Record
 
     @Override
     public Bytes encodeMessage(Message message) {
-        ByteWriter out = Envelope.begin(message.kind(), message.transaction());
-        switch (message.kind()) {
-            case REQUEST -> writeNodes(out, ((Request) message).members());
-            case PREPARE -> writeNodes(out, ((Prepare) message).members());
-            case LEAD -> {
-                Lead lead = (Lead) message;
+        ByteWriter out = Envelope.begin(code(message), message.transaction());
+        switch (message) {
+            case Request request -> writeNodes(out, request.members());
+            case Prepare prepare -> writeNodes(out, prepare.members());
+            case Lead lead -> {
                 writeNodes(out, lead.members());
                 writeBallot(out, lead.ballot());
             }
-            case PROMISE -> {
-                Promise promise = (Promise) message;
+            case Promise promise -> {
                 writeBallot(out, promise.ballot());
                 writeList(out, promise.accepted(), PaxosCommitProtocol::write);
             }
-            case REFUSED -> {
-                Refused refused = (Refused) message;
+            case Refused refused -> {
                 writeBallot(out, refused.ballot());
                 writeBallot(out, refused.promised());
             }
-            case ACCEPT -> {
-                Accept accept = (Accept) message;
+            case Accept accept -> {
                 writeNodes(out, accept.members());
                 writeList(out, accept.proposals(), PaxosCommitProtocol::write);
             }
-            case ACCEPTED -> {
-                Accepted accepted = (Accepted) message;
+            case Accepted accepted -> {
                 writeNodes(out, accepted.members());
                 writeList(out, accepted.accepted(), PaxosCommitProtocol::write);
             }
-            case DECIDED -> writeEnum(out, ((Decided) message).outcome());
-            case ACKNOWLEDGED -> writeEnum(out, ((Acknowledged) message).outcome());
-            case ASK -> writeNodes(out, ((Ask) message).members());
-            case COUNTED -> out.writeBoolean(((Counted) message).isIn());
-            case DECLINED, FORGET, JOIN -> {
+            case Decided decided -> writeEnum(out, decided.outcome());
+            case Acknowledged acknowledged -> writeEnum(out, acknowledged.outcome());
+            case Ask ask -> writeNodes(out, ask.members());
+            case Counted counted -> out.writeBoolean(counted.isIn());
+            case Declined _, Forget _, Join _ -> {
                 // No other fields.
             }
         }
         return out.toBytes();
     }
 
+    private static MessageCode code(Message message) {
+        return switch (message) {
+            case Request _ -> MessageCode.REQUEST;
+            case Prepare _ -> MessageCode.PREPARE;
+            case Declined _ -> MessageCode.DECLINED;
+            case Lead _ -> MessageCode.LEAD;
+            case Promise _ -> MessageCode.PROMISE;
+            case Refused _ -> MessageCode.REFUSED;
+            case Accept _ -> MessageCode.ACCEPT;
+            case Accepted _ -> MessageCode.ACCEPTED;
+            case Decided _ -> MessageCode.DECIDED;
+            case Acknowledged _ -> MessageCode.ACKNOWLEDGED;
+            case Ask _ -> MessageCode.ASK;
+            case Forget _ -> MessageCode.FORGET;
+            case Join _ -> MessageCode.JOIN;
+            case Counted _ -> MessageCode.COUNTED;
+        };
+    }
+
     @Override
     public Message decodeMessage(Bytes bytes) throws MalformedBytesException {
-        return Envelope.read(bytes, Message.Kind.values(), (kind, id, in) -> switch (kind) {
+        return Envelope.read(bytes, MessageCode.values(), (kind, id, in) -> switch (kind) {
             case REQUEST -> new Request(id, readNodes(in));
             case PREPARE -> new Prepare(id, readNodes(in));
             case DECLINED -> new Declined(id);

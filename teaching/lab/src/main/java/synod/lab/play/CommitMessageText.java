@@ -1,12 +1,9 @@
 package synod.lab.play;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import synod.commit.Outcome;
 import synod.commit.Vote;
-import synod.lab.trace.Recorder;
 import synod.lab.trace.Trace.Tone;
 import synod.paxos.Ballot;
 
@@ -90,65 +87,5 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
         }
         long attempt = ballot.round() >> INCARNATION_BITS;
         return (attempt == 0 ? ballot.round() : attempt) + ".n" + ballot.node();
-    }
-
-    /** Messages of a ballot above 0 have the colour of the ballot. */
-    static CommitMessageText<synod.commit.paxos.Message> paxosCommit(Recorder recorder) {
-        return new CommitMessageText<>(
-                names(synod.commit.paxos.Message.Kind.values()),
-                CommitMessageText::detail,
-                message -> tone(message, recorder));
-    }
-
-    private static String detail(synod.commit.paxos.Message message) {
-        return switch (message.kind()) {
-            case DECIDED -> word(((synod.commit.paxos.Message.Decided) message).outcome());
-            case ACCEPT -> values(((synod.commit.paxos.Message.Accept) message).proposals());
-            case ACCEPTED -> values(((synod.commit.paxos.Message.Accepted) message).accepted());
-            case PROMISE -> {
-                List<synod.commit.paxos.Message.Held> accepted =
-                        ((synod.commit.paxos.Message.Promise) message).accepted();
-                yield accepted.isEmpty() ? "nothing" : values(accepted);
-            }
-            case REQUEST, PREPARE, DECLINED, LEAD, REFUSED, ACKNOWLEDGED, ASK, FORGET, JOIN, COUNTED -> "";
-        };
-    }
-
-    /** For each instance the member and the value, a plus for prepared and a minus for aborted. */
-    private static String values(List<synod.commit.paxos.Message.Held> held) {
-        StringBuilder text = new StringBuilder();
-        for (synod.commit.paxos.Message.Held each : held) {
-            text.append(text.isEmpty() ? "" : " ").append(each.member()).append(each.isPrepared() ? "+" : "\u2212");
-        }
-        return text.toString();
-    }
-
-    private static Tone tone(synod.commit.paxos.Message message, Recorder recorder) {
-        return switch (message.kind()) {
-            case DECIDED -> tone(((synod.commit.paxos.Message.Decided) message).outcome());
-            case LEAD -> recorder.ballot(word(((synod.commit.paxos.Message.Lead) message).ballot()));
-            case PROMISE -> recorder.ballot(word(((synod.commit.paxos.Message.Promise) message).ballot()));
-            case ACCEPT -> tone(((synod.commit.paxos.Message.Accept) message).proposals(), recorder);
-            case ACCEPTED -> tone(((synod.commit.paxos.Message.Accepted) message).accepted(), recorder);
-            case REQUEST, PREPARE, DECLINED, REFUSED, ACKNOWLEDGED, ASK, FORGET, JOIN, COUNTED -> Tone.PLAIN;
-        };
-    }
-
-    private static Tone tone(List<synod.commit.paxos.Message.Held> held, Recorder recorder) {
-        Ballot ballot = held.get(0).ballot();
-        return ballot.round() == 0 ? Tone.PREPARED : recorder.ballot(word(ballot));
-    }
-
-    /** Returns the names of all messages of a protocol. */
-    private static List<String> names(Enum<?>[] kinds) {
-        List<String> names = new ArrayList<>();
-        for (Enum<?> kind : kinds) {
-            StringBuilder name = new StringBuilder();
-            for (String word : kind.name().split("_", -1)) {
-                name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
-            }
-            names.add(name.toString());
-        }
-        return names;
     }
 }

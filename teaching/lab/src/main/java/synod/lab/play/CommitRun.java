@@ -104,7 +104,7 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
         }
         return new CommitRun<>(
                 Protocols.paxosCommit(acceptors, notifiesMembers),
-                CommitMessageText.paxosCommit(recorder),
+                PaxosCommitText.create(recorder),
                 scenario,
                 recorder,
                 seed);
