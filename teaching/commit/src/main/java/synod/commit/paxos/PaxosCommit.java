@@ -72,11 +72,11 @@ public final class PaxosCommit implements CommitProcess<Message, Record> {
             NodeId self, long incarnation, PaxosCommitSettings settings, List<Record> journal, long now) {
         PaxosCommit restored = new PaxosCommit(self, incarnation, settings);
         for (Record record : journal) {
-            switch (record.kind()) {
-                case PREPARED -> restored.participant.restore((Record.Prepared) record, now);
-                case CONCLUDED -> restored.participant.restore((Record.Concluded) record, now);
-                case INSTANCES -> restored.acceptor.restore((Record.Instances) record, now);
-                case FORGOTTEN -> restored.acceptor.restore((Record.Forgotten) record);
+            switch (record) {
+                case Record.Prepared prepared -> restored.participant.restore(prepared, now);
+                case Record.Concluded concluded -> restored.participant.restore(concluded, now);
+                case Record.Instances instances -> restored.acceptor.restore(instances, now);
+                case Record.Forgotten forgotten -> restored.acceptor.restore(forgotten);
             }
         }
         return restored;

@@ -53,6 +53,14 @@ import synod.paxos.Proposal;
 public final class PaxosCommitProtocol implements CommitProtocol<Message, Record> {
     private static final Outcome[] OUTCOMES = Outcome.values();
 
+    /** The position of a constant is the first byte of a record. Append new ones. */
+    private enum RecordCode {
+        PREPARED,
+        CONCLUDED,
+        INSTANCES,
+        FORGOTTEN
+    }
+
     /** The position of a constant is the first byte of a message. Append new ones. */
     private enum MessageCode {
         REQUEST,
@@ -100,9 +108,9 @@ public final class PaxosCommitProtocol implements CommitProtocol<Message, Record
 
     @Override
     public @Nullable Outcome conclusion(Record record) {
-        return switch (record.kind()) {
-            case CONCLUDED -> ((Concluded) record).outcome();
-            case PREPARED, INSTANCES, FORGOTTEN -> null;
+        return switch (record) {
+            case Concluded concluded -> concluded.outcome();
+            case Prepared _, Instances _, Forgotten _ -> null;
         };
     }
 
@@ -184,25 +192,33 @@ public final class PaxosCommitProtocol implements CommitProtocol<Message, Record
 
     @Override
     public Bytes encodeRecord(Record record) {
-        ByteWriter out = Envelope.begin(record.kind(), record.transaction());
-        switch (record.kind()) {
-            case PREPARED -> writeNodes(out, ((Prepared) record).members());
-            case CONCLUDED -> writeEnum(out, ((Concluded) record).outcome());
-            case INSTANCES -> {
-                Instances instances = (Instances) record;
+        ByteWriter out = Envelope.begin(code(record), record.transaction());
+        switch (record) {
+            case Prepared prepared -> writeNodes(out, prepared.members());
+            case Concluded concluded -> writeEnum(out, concluded.outcome());
+            case Instances instances -> {
                 writeNodes(out, instances.members());
                 writeList(out, instances.states(), PaxosCommitProtocol::write);
             }
-            case FORGOTTEN -> {
+            case Forgotten _ -> {
                 // No other fields.
             }
         }
         return out.toBytes();
     }
 
+    private static RecordCode code(Record record) {
+        return switch (record) {
+            case Prepared _ -> RecordCode.PREPARED;
+            case Concluded _ -> RecordCode.CONCLUDED;
+            case Instances _ -> RecordCode.INSTANCES;
+            case Forgotten _ -> RecordCode.FORGOTTEN;
+        };
+    }
+
     @Override
     public Record decodeRecord(Bytes bytes) throws MalformedBytesException {
-        return Envelope.read(bytes, Record.Kind.values(), (kind, id, in) -> switch (kind) {
+        return Envelope.read(bytes, RecordCode.values(), (kind, id, in) -> switch (kind) {
             case PREPARED -> new Prepared(id, readNodes(in));
             case CONCLUDED -> new Concluded(id, readEnum(in, OUTCOMES));
             case INSTANCES -> new Instances(id, readNodes(in), readList(in, PaxosCommitProtocol::readState));
