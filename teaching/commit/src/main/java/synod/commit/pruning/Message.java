@@ -9,50 +9,19 @@ import synod.commit.TransactionId;
  * @param <M> messages of the commit protocol
  */
 public sealed interface Message<M> {
-    /** Kinds of messages. The position of a kind is its code in the message format: append new kinds. */
-    enum Kind {
-        INNER,
-        PRUNE_REQUEST,
-        PRUNE_PROMISE,
-        PRUNE
-    }
-
-    /** Returns the kind, for switches that must handle every kind. */
-    Kind kind();
-
     /**
      * Carries a message of the commit protocol.
      *
      * @param <M> messages of the commit protocol
      */
-    record Inner<M>(M message) implements Message<M> {
-        @Override
-        public Kind kind() {
-            return Kind.INNER;
-        }
-    }
+    record Inner<M>(M message) implements Message<M> {}
 
     /** The origin asks how far its transactions have ended at the receiver. */
-    record PruneRequest<M>(TransactionId below) implements Message<M> {
-        @Override
-        public Kind kind() {
-            return Kind.PRUNE_REQUEST;
-        }
-    }
+    record PruneRequest<M>(TransactionId below) implements Message<M> {}
 
     /** The sender has durably ended all transactions below the mark, and will begin none of them any more. */
-    record PrunePromise<M>(TransactionId below) implements Message<M> {
-        @Override
-        public Kind kind() {
-            return Kind.PRUNE_PROMISE;
-        }
-    }
+    record PrunePromise<M>(TransactionId below) implements Message<M> {}
 
     /** All transactions below the mark have ended at all processes. */
-    record Prune<M>(TransactionId below) implements Message<M> {
-        @Override
-        public Kind kind() {
-            return Kind.PRUNE;
-        }
-    }
+    record Prune<M>(TransactionId below) implements Message<M> {}
 }

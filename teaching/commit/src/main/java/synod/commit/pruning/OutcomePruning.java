@@ -175,16 +175,16 @@ public final class OutcomePruning<M, R> implements CommitProcess<Message<M>, Rec
     }
 
     private void onMessage(long now, NodeId from, Message<M> message, CountedEffects<Message<M>, Record<R>> out) {
-        switch (message.kind()) {
-            case INNER -> onInner(now, from, ((Message.Inner<M>) message).message(), out);
-            case PRUNE_REQUEST -> onRequest(from, ((Message.PruneRequest<M>) message).below(), out);
-            case PRUNE_PROMISE -> {
-                TransactionId below = ((Message.PrunePromise<M>) message).below();
+        switch (message) {
+            case Message.Inner<M> inner -> onInner(now, from, inner.message(), out);
+            case Message.PruneRequest<M> pruneRequest -> onRequest(from, pruneRequest.below(), out);
+            case Message.PrunePromise<M> prunePromise -> {
+                TransactionId below = prunePromise.below();
                 if (below.origin().equals(self) && raise(othersPromised, from, below)) {
                     agree(out);
                 }
             }
-            case PRUNE -> prune(((Message.Prune<M>) message).below(), out);
+            case Message.Prune<M> prune -> prune(prune.below(), out);
         }
     }
 

@@ -149,11 +149,11 @@ public final class Protocols {
     }
 
     private static <M> TransactionId about(Protocol<M, ?> protocol, synod.commit.pruning.Message<M> message) {
-        return switch (message.kind()) {
-            case INNER -> protocol.transaction(((Inner<M>) message).message());
-            case PRUNE_REQUEST -> ((PruneRequest<M>) message).below();
-            case PRUNE_PROMISE -> ((PrunePromise<M>) message).below();
-            case PRUNE -> ((Prune<M>) message).below();
+        return switch (message) {
+            case Inner<M> inner -> protocol.transaction(inner.message());
+            case PruneRequest<M> pruneRequest -> pruneRequest.below();
+            case PrunePromise<M> prunePromise -> prunePromise.below();
+            case Prune<M> prune -> prune.below();
         };
     }
 }

@@ -33,6 +33,14 @@ import synod.kernel.NodeId;
  * @param <R> records of the other protocol
  */
 public final class PruningProtocol<M, R> implements CommitProtocol<Message<M>, Record<R>> {
+    /** The position of a constant is the first byte of a message. Append new ones. */
+    private enum MessageCode {
+        INNER,
+        PRUNE_REQUEST,
+        PRUNE_PROMISE,
+        PRUNE
+    }
+
     private final CommitProtocol<M, R> other;
     private final PruningSettings settings;
 
@@ -61,11 +69,11 @@ public final class PruningProtocol<M, R> implements CommitProtocol<Message<M>, R
 
     @Override
     public TransactionId about(Message<M> message) {
-        return switch (message.kind()) {
-            case INNER -> other.about(((Message.Inner<M>) message).message());
-            case PRUNE_REQUEST -> ((PruneRequest<M>) message).below();
-            case PRUNE_PROMISE -> ((PrunePromise<M>) message).below();
-            case PRUNE -> ((Prune<M>) message).below();
+        return switch (message) {
+            case Message.Inner<M> inner -> other.about(inner.message());
+            case PruneRequest<M> pruneRequest -> pruneRequest.below();
+            case PrunePromise<M> prunePromise -> prunePromise.below();
+            case Prune<M> prune -> prune.below();
         };
     }
 
@@ -89,18 +97,27 @@ public final class PruningProtocol<M, R> implements CommitProtocol<Message<M>, R
     @Override
     public Bytes encodeMessage(Message<M> message) {
         ByteWriter out = new ByteWriter(64);
-        writeEnum(out, message.kind());
-        switch (message.kind()) {
-            case INNER -> out.write(other.encodeMessage(((Message.Inner<M>) message).message()));
-            case PRUNE_REQUEST, PRUNE_PROMISE, PRUNE -> writeTransaction(out, about(message));
+        writeEnum(out, code(message));
+        switch (message) {
+            case Message.Inner<M> inner -> out.write(other.encodeMessage(inner.message()));
+            case PruneRequest<?> _, PrunePromise<?> _, Prune<?> _ -> writeTransaction(out, about(message));
         }
         return out.toBytes();
+    }
+
+    private static MessageCode code(Message<?> message) {
+        return switch (message) {
+            case Message.Inner<?> _ -> MessageCode.INNER;
+            case PruneRequest<?> _ -> MessageCode.PRUNE_REQUEST;
+            case PrunePromise<?> _ -> MessageCode.PRUNE_PROMISE;
+            case Prune<?> _ -> MessageCode.PRUNE;
+        };
     }
 
     @Override
     public Message<M> decodeMessage(Bytes bytes) throws MalformedBytesException {
         ByteReader in = new ByteReader(bytes);
-        Message<M> message = switch (readEnum(in, Message.Kind.values())) {
+        Message<M> message = switch (readEnum(in, MessageCode.values())) {
             case INNER -> new Message.Inner<>(other.decodeMessage(in.readBytes(in.remaining())));
             case PRUNE_REQUEST -> new PruneRequest<>(readTransaction(in));
             case PRUNE_PROMISE -> new PrunePromise<>(readTransaction(in));
