@@ -78,10 +78,10 @@ public final class OutcomePruning<M, R> implements CommitProcess<Message<M>, Rec
         TreeMap<NodeId, TransactionId> promised = new TreeMap<>();
         TreeMap<NodeId, TransactionId> pruned = new TreeMap<>();
         for (Record<R> record : journal) {
-            switch (record.kind()) {
-                case INNER -> records.add(((Record.Inner<R>) record).record());
-                case PROMISED -> raise(promised, ((Record.Promised<R>) record).below());
-                case PRUNED -> raise(pruned, ((Record.Pruned<R>) record).below());
+            switch (record) {
+                case Record.Inner<R> inner -> records.add(inner.record());
+                case Record.Promised<R> mark -> raise(promised, mark.below());
+                case Record.Pruned<R> mark -> raise(pruned, mark.below());
             }
         }
         OutcomePruning<M, R> restored =

@@ -33,6 +33,13 @@ import synod.kernel.NodeId;
  * @param <R> records of the other protocol
  */
 public final class PruningProtocol<M, R> implements CommitProtocol<Message<M>, Record<R>> {
+    /** The position of a constant is the first byte of a record. Append new ones. */
+    private enum RecordCode {
+        INNER,
+        PROMISED,
+        PRUNED
+    }
+
     /** The position of a constant is the first byte of a message. Append new ones. */
     private enum MessageCode {
         INNER,
@@ -79,18 +86,18 @@ public final class PruningProtocol<M, R> implements CommitProtocol<Message<M>, R
 
     @Override
     public TransactionId transaction(Record<R> record) {
-        return switch (record.kind()) {
-            case INNER -> other.transaction(((Record.Inner<R>) record).record());
-            case PROMISED -> ((Promised<R>) record).below();
-            case PRUNED -> ((Pruned<R>) record).below();
+        return switch (record) {
+            case Record.Inner<R> inner -> other.transaction(inner.record());
+            case Promised<R> promised -> promised.below();
+            case Pruned<R> pruned -> pruned.below();
         };
     }
 
     @Override
     public @Nullable Outcome conclusion(Record<R> record) {
-        return switch (record.kind()) {
-            case INNER -> other.conclusion(((Record.Inner<R>) record).record());
-            case PROMISED, PRUNED -> null;
+        return switch (record) {
+            case Record.Inner<R> inner -> other.conclusion(inner.record());
+            case Promised<?> _, Pruned<?> _ -> null;
         };
     }
 
@@ -130,18 +137,26 @@ public final class PruningProtocol<M, R> implements CommitProtocol<Message<M>, R
     @Override
     public Bytes encodeRecord(Record<R> record) {
         ByteWriter out = new ByteWriter(64);
-        writeEnum(out, record.kind());
-        switch (record.kind()) {
-            case INNER -> out.write(other.encodeRecord(((Record.Inner<R>) record).record()));
-            case PROMISED, PRUNED -> writeTransaction(out, transaction(record));
+        writeEnum(out, code(record));
+        switch (record) {
+            case Record.Inner<R> inner -> out.write(other.encodeRecord(inner.record()));
+            case Promised<?> _, Pruned<?> _ -> writeTransaction(out, transaction(record));
         }
         return out.toBytes();
+    }
+
+    private static RecordCode code(Record<?> record) {
+        return switch (record) {
+            case Record.Inner<?> _ -> RecordCode.INNER;
+            case Promised<?> _ -> RecordCode.PROMISED;
+            case Pruned<?> _ -> RecordCode.PRUNED;
+        };
     }
 
     @Override
     public Record<R> decodeRecord(Bytes bytes) throws MalformedBytesException {
         ByteReader in = new ByteReader(bytes);
-        Record<R> record = switch (readEnum(in, Record.Kind.values())) {
+        Record<R> record = switch (readEnum(in, RecordCode.values())) {
             case INNER -> new Record.Inner<>(other.decodeRecord(in.readBytes(in.remaining())));
             case PROMISED -> new Promised<>(readTransaction(in));
             case PRUNED -> new Pruned<>(readTransaction(in));
