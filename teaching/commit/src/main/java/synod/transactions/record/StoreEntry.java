@@ -7,20 +7,6 @@ import synod.kernel.Bytes;
 
 /** A record of the store in the journal. Positions are those of the journal; 0 means none. */
 public sealed interface StoreEntry {
-    /** Kinds of entries. The position of a kind is part of the journal format: append new kinds. */
-    enum Kind {
-        UPDATE,
-        COMPENSATION,
-        PREPARED,
-        COMMITTED,
-        ABORTED,
-        END,
-        CHECKPOINT
-    }
-
-    /** Returns the kind, for switches that must handle every kind. */
-    Kind kind();
-
     /** An entry that belongs to one transaction. */
     sealed interface OfTransaction extends StoreEntry {
         /** Returns the transaction of this entry. */
@@ -39,12 +25,7 @@ public sealed interface StoreEntry {
             String key,
             @Nullable Bytes before,
             @Nullable Bytes after,
-            long prev) implements OfTransaction {
-        @Override
-        public Kind kind() {
-            return Kind.UPDATE;
-        }
-    }
+            long prev) implements OfTransaction {}
 
     /**
      * The store undid an update. This entry is never undone itself.
@@ -53,12 +34,7 @@ public sealed interface StoreEntry {
      * @param undoNext the next update of the transaction to undo
      */
     record Compensation(
-            TransactionId transaction, String key, @Nullable Bytes after, long undoNext) implements OfTransaction {
-        @Override
-        public Kind kind() {
-            return Kind.COMPENSATION;
-        }
-    }
+            TransactionId transaction, String key, @Nullable Bytes after, long undoNext) implements OfTransaction {}
 
     /**
      * The transaction can be committed and undone after a crash. The commit protocol's record with the other participants
@@ -67,40 +43,20 @@ public sealed interface StoreEntry {
      * @param prev the last update of the transaction
      * @param locks its locks, in ascending order of the keys
      */
-    record Prepared(TransactionId transaction, long prev, List<Lock> locks) implements OfTransaction {
-        @Override
-        public Kind kind() {
-            return Kind.PREPARED;
-        }
-    }
+    record Prepared(TransactionId transaction, long prev, List<Lock> locks) implements OfTransaction {}
 
     /** The transaction is committed. */
-    record Committed(TransactionId transaction) implements OfTransaction {
-        @Override
-        public Kind kind() {
-            return Kind.COMMITTED;
-        }
-    }
+    record Committed(TransactionId transaction) implements OfTransaction {}
 
     /**
      * The store starts to undo the transaction.
      *
      * @param undoNext the first update to undo
      */
-    record Aborted(TransactionId transaction, long undoNext) implements OfTransaction {
-        @Override
-        public Kind kind() {
-            return Kind.ABORTED;
-        }
-    }
+    record Aborted(TransactionId transaction, long undoNext) implements OfTransaction {}
 
     /** The transaction has ended here. */
-    record End(TransactionId transaction) implements OfTransaction {
-        @Override
-        public Kind kind() {
-            return Kind.END;
-        }
-    }
+    record End(TransactionId transaction) implements OfTransaction {}
 
     /**
      * The state of the store and of the commit protocol at one position.
@@ -111,12 +67,7 @@ public sealed interface StoreEntry {
      * @param protocol records of the commit protocol that replace all earlier ones
      */
     record Checkpoint(long incarnation, List<OpenTransaction> transactions, List<PageMark> pages, List<Bytes> protocol)
-            implements StoreEntry {
-        @Override
-        public Kind kind() {
-            return Kind.CHECKPOINT;
-        }
-    }
+            implements StoreEntry {}
 
     /** A lock of a transaction. */
     record Lock(String key, LockMode mode) {}

@@ -37,37 +37,44 @@ import synod.transactions.record.StoreEntry.Update;
  */
 final class StoreEntryFormat {
     private static final int VERSION = 1;
-    private static final StoreEntry.Kind[] KINDS = StoreEntry.Kind.values();
+    private static final Code[] KINDS = Code.values();
+
+    /** The journal contains the position of a constant. Append new ones. */
+    private enum Code {
+        UPDATE,
+        COMPENSATION,
+        PREPARED,
+        COMMITTED,
+        ABORTED,
+        END,
+        CHECKPOINT
+    }
 
     private StoreEntryFormat() {}
 
     static JournalRecord encode(StoreEntry entry) {
         ByteWriter out = new ByteWriter(64);
-        switch (entry.kind()) {
-            case UPDATE -> {
-                Update update = (Update) entry;
+        switch (entry) {
+            case Update update -> {
                 writeText(out, update.key());
                 writeNullable(out, update.before());
                 writeNullable(out, update.after());
                 out.writeLong(update.prev());
             }
-            case COMPENSATION -> {
-                Compensation compensation = (Compensation) entry;
+            case Compensation compensation -> {
                 writeText(out, compensation.key());
                 writeNullable(out, compensation.after());
                 out.writeLong(compensation.undoNext());
             }
-            case PREPARED -> {
-                Prepared prepared = (Prepared) entry;
+            case Prepared prepared -> {
                 out.writeLong(prepared.prev());
                 writeList(out, prepared.locks(), StoreEntryFormat::write);
             }
-            case ABORTED -> out.writeLong(((Aborted) entry).undoNext());
-            case COMMITTED, END -> {
+            case Aborted aborted -> out.writeLong(aborted.undoNext());
+            case Committed _, End _ -> {
                 // No other fields.
             }
-            case CHECKPOINT -> {
-                Checkpoint checkpoint = (Checkpoint) entry;
+            case Checkpoint checkpoint -> {
                 out.writeByte(VERSION);
                 out.writeLong(checkpoint.incarnation());
                 writeList(out, checkpoint.transactions(), StoreEntryFormat::write);
@@ -75,10 +82,22 @@ final class StoreEntryFormat {
                 writeList(out, checkpoint.protocol(), ByteWriter::writeSized);
             }
         }
-        int kind = 1 + SharedFields.code(entry.kind());
+        int kind = 1 + SharedFields.code(code(entry));
         return entry instanceof OfTransaction own
                 ? record(kind, own.transaction(), out.toBytes())
                 : new JournalRecord(kind, 0, 0, 0, out.toBytes());
+    }
+
+    private static Code code(StoreEntry entry) {
+        return switch (entry) {
+            case Update _ -> Code.UPDATE;
+            case Compensation _ -> Code.COMPENSATION;
+            case Prepared _ -> Code.PREPARED;
+            case Committed _ -> Code.COMMITTED;
+            case Aborted _ -> Code.ABORTED;
+            case End _ -> Code.END;
+            case Checkpoint _ -> Code.CHECKPOINT;
+        };
     }
 
     /** Creates a journal record with a transaction in its header, which has a checksum of its own. */
@@ -95,7 +114,7 @@ final class StoreEntryFormat {
         if (record.kind() < 1 || record.kind() > KINDS.length) {
             throw new MalformedBytesException("unknown kind " + record.kind());
         }
-        StoreEntry.Kind kind = KINDS[record.kind() - 1];
+        Code kind = KINDS[record.kind() - 1];
         ByteReader in = new ByteReader(record.body());
         StoreEntry entry = switch (kind) {
             case UPDATE -> new Update(id(record), readText(in), readNullable(in), readNullable(in), in.readLong());

@@ -115,7 +115,7 @@ final class StoreRecovery {
 
     private void follow(long position, OfTransaction entry) {
         TransactionId id = entry.transaction();
-        if (entry.kind() == StoreEntry.Kind.END) {
+        if (entry instanceof StoreEntry.End) {
             traces.remove(id);
             return;
         }
@@ -123,22 +123,22 @@ final class StoreRecovery {
         if (trace.first == 0) {
             trace.first = position;
         }
-        switch (entry.kind()) {
-            case UPDATE -> trace.undoNext = position;
-            case COMPENSATION -> {
+        switch (entry) {
+            case Update _ -> trace.undoNext = position;
+            case Compensation compensation -> {
                 trace.stage = Stage.ABORTING;
-                trace.undoNext = ((Compensation) entry).undoNext();
+                trace.undoNext = compensation.undoNext();
             }
-            case PREPARED -> {
+            case Prepared _ -> {
                 trace.stage = Stage.PREPARED;
                 trace.prepared = position;
             }
-            case COMMITTED -> trace.stage = Stage.COMMITTED;
-            case ABORTED -> {
+            case StoreEntry.Committed _ -> trace.stage = Stage.COMMITTED;
+            case Aborted aborted -> {
                 trace.stage = Stage.ABORTING;
-                trace.undoNext = ((Aborted) entry).undoNext();
+                trace.undoNext = aborted.undoNext();
             }
-            case END, CHECKPOINT -> throw new IllegalArgumentException("not an entry of an open transaction: " + entry);
+            case End _ -> throw new IllegalArgumentException("not an entry of an open transaction: " + entry);
         }
     }
 
@@ -147,15 +147,14 @@ final class StoreRecovery {
     /** W3: repeats all changes that the pages do not contain yet, including those without an outcome. */
     private void redo() {
         entries.forEach((position, entry) -> {
-            switch (entry.kind()) {
-                case UPDATE -> redo(position, (Update) entry);
-                case COMPENSATION -> {
-                    Compensation compensation = (Compensation) entry;
+            switch (entry) {
+                case Update update -> redo(position, update);
+                case Compensation compensation -> {
                     if (position > pages.changed(compensation.key())) {
                         pages.put(compensation.key(), compensation.after(), position);
                     }
                 }
-                case PREPARED, COMMITTED, ABORTED, END, CHECKPOINT -> {
+                case Prepared _, StoreEntry.Committed _, Aborted _, End _, Checkpoint _ -> {
                     // They change no value.
                 }
             }
