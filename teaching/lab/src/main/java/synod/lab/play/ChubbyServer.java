@@ -59,20 +59,25 @@ final class ChubbyServer extends LabServer implements ChubbyProcess {
     }
 
     private void take(NodeId from, ChubbyMessage message) {
-        if (message instanceof ChubbyMessage.Peer peer) {
-            replica().onPeerMessage(from, peer.message());
-        } else if (message instanceof ChubbyMessage.Tick tick) {
-            replica().onTick(tick.coin());
-        } else if (message instanceof ChubbyMessage.Link link && link.isUp()) {
-            replica().onLinkUp(from, settings.upgrade().levels());
-        } else if (message instanceof ChubbyMessage.Link) {
-            replica().onLinkDown(from);
-        } else if (message instanceof ChubbyMessage.Frame frame) {
-            calls.put(ByteBuffer.wrap(frame.bytes().toArray()).getLong(1), frame.name());
-            ClientSide locks = replica().clientSide(LockService.ID);
-            attach(from.value());
-            locks.onConnected(from.value(), Bytes.EMPTY, List.of());
-            locks.onRequest(from.value(), frame.bytes());
+        switch (message) {
+            case ChubbyMessage.Peer peer -> replica().onPeerMessage(from, peer.message());
+            case ChubbyMessage.Tick tick -> replica().onTick(tick.coin());
+            case ChubbyMessage.Link link -> {
+                if (link.isUp()) {
+                    replica().onLinkUp(from, settings.upgrade().levels());
+                } else {
+                    replica().onLinkDown(from);
+                }
+            }
+            case ChubbyMessage.Frame frame -> {
+                calls.put(ByteBuffer.wrap(frame.bytes().toArray()).getLong(1), frame.name());
+                ClientSide locks = replica().clientSide(LockService.ID);
+                attach(from.value());
+                locks.onConnected(from.value(), Bytes.EMPTY, List.of());
+                locks.onRequest(from.value(), frame.bytes());
+            }
+            // These go to the resource and to clients.
+            case ChubbyMessage.Write _, ChubbyMessage.Action _ -> {}
         }
     }
 

@@ -102,18 +102,18 @@ final class ShippingServer extends LabServer
     }
 
     private void take(NodeId from, ShippingMessage message) {
-        if (message instanceof ShippingMessage.Internal internal) {
-            replica().onPeerMessage(from, internal.message());
-        } else if (message instanceof ShippingMessage.Timeout timeout) {
-            replica().onTick(timeout.coin());
-        } else if (message instanceof ShippingMessage.Presence presence && presence.isUp()) {
-            replica().onLinkUp(from, settings.upgrade().levels());
-        } else if (message instanceof ShippingMessage.Presence) {
-            replica().onLinkDown(from);
-        } else if (message instanceof ShippingMessage.Shipped shipped) {
-            receive(from, shipped.connection(), shipped.message());
-        } else if (message instanceof ShippingMessage.Order order) {
-            obey(order.verb(), order.argument());
+        switch (message) {
+            case ShippingMessage.Internal internal -> replica().onPeerMessage(from, internal.message());
+            case ShippingMessage.Timeout timeout -> replica().onTick(timeout.coin());
+            case ShippingMessage.Presence presence -> {
+                if (presence.isUp()) {
+                    replica().onLinkUp(from, settings.upgrade().levels());
+                } else {
+                    replica().onLinkDown(from);
+                }
+            }
+            case ShippingMessage.Shipped shipped -> receive(from, shipped.connection(), shipped.message());
+            case ShippingMessage.Order order -> obey(order.verb(), order.argument());
         }
     }
 
