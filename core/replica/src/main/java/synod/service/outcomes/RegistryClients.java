@@ -78,7 +78,15 @@ final class RegistryClients implements ClientSide {
             case RegistryCommand.Abort abort -> Map.entry("tx.abort", abort.id());
             case RegistryCommand.Forget forget -> Map.entry("tx.forget", forget.id());
             case RegistryCommand.Relocate relocate -> Map.entry("tx.relocate", relocate.id());
-            default -> null;
+            case RegistryCommand.Open _,
+                    RegistryCommand.Close _,
+                    RegistryCommand.Decide _,
+                    RegistryCommand.Delegate _,
+                    RegistryCommand.Settle _,
+                    RegistryCommand.Resolve _,
+                    RegistryCommand.Report _,
+                    RegistryCommand.Sweep _,
+                    RegistryCommand.Read _ -> null;
         };
         if (action != null) {
             sink.accept(new AuditedCall(

@@ -25,7 +25,19 @@ final class LockAudit {
             case LockCommand.SetContent _ -> "lock.setContent";
             case LockCommand.SetAcl _ -> "lock.setAcl";
             case LockCommand.AddKey _ -> "lock.addKey";
-            default -> null;
+            case LockCommand.OpenSession _,
+                    LockCommand.EndSession _,
+                    LockCommand.DeleteUnused _,
+                    LockCommand.Acquire _,
+                    LockCommand.Release _,
+                    LockCommand.EndDelay _,
+                    LockCommand.SetStretch _,
+                    LockCommand.Fenced _,
+                    LockCommand.Adopt _,
+                    LockCommand.EndCellDelay _,
+                    LockCommand.MarkCached _,
+                    LockCommand.Renew _,
+                    LockCommand.Revoke _ -> null;
         };
         LockSession session = table.session(sessionId);
         if (operation == null || session == null) {
