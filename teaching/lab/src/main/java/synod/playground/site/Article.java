@@ -20,6 +20,7 @@ record Article(String source, String html, List<Section> sections) {
     /** A heading, with the plain text up to the next one. */
     record Section(int level, String anchor, String heading, String text) {}
 
+    private static final int ENTRY_LEVEL = 7;
     private static final List<Extension> EXTENSIONS =
             List.of(TablesExtension.create(), HeadingAnchorExtension.create());
     private static final Pattern HEADING = Pattern.compile("<h(\\d) id=\"([^\"]*)\">(.*?)</h\\1>");
@@ -35,7 +36,18 @@ record Article(String source, String html, List<Section> sections) {
                 .replace("<pre>", "<pre tabindex=\"0\">")
                 .replace("<table>", "<div class=\"" + (isCourse ? "subjects" : "wide") + "\" tabindex=\"0\"><table>")
                 .replace("</table>", "</table></div>");
-        return new Article(source, html, sectionsOf(html));
+        String finished = Tables.labelled(source.startsWith(SitePaths.REFERENCE) ? Tables.anchored(html) : html);
+        return new Article(
+                source, finished, sectionsOf(Tables.ENTRY.matcher(finished).replaceAll("")));
+    }
+
+    /** Returns the rows of reference tables, which the sections leave out. In a long section, the search would rank them last. */
+    List<Section> entries() {
+        return Tables.ENTRY
+                .matcher(html)
+                .results()
+                .map(row -> new Section(ENTRY_LEVEL, row.group(1), plain(row.group(2)), plain(row.group(3))))
+                .toList();
     }
 
     /** Reads the finished HTML, so that the anchors are those that the renderer has chosen. */

@@ -22,7 +22,8 @@ final class SearchFiles {
         lunr.load(new StringReader(Exercises.resource("/META-INF/maven/org.webjars.npm/lunr/pom.properties")));
         String library = "/META-INF/resources/webjars/lunr/" + lunr.getProperty("version");
         String sections = articles.stream()
-                .flatMap(article -> article.sections().stream().map(section -> json(article, section)))
+                .flatMap(article -> Stream.concat(article.sections().stream(), article.entries().stream())
+                        .map(section -> json(article, section)))
                 .collect(Collectors.joining(",\n", "const SECTIONS = [\n", "];\n"));
         return Map.of(
                 "search/lunr.js", Exercises.resource(library + "/lunr.min.js"),

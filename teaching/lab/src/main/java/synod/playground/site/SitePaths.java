@@ -7,6 +7,7 @@ import java.util.Map;
 final class SitePaths {
     static final String CONTENTS = "docs/README.md";
     static final String LESSONS = "docs/protocols/";
+    static final String REFERENCE = "docs/reference/";
     static final String COURSE = "docs/learn/README.md";
     static final String CHINESE_COURSE = "docs/learn/zh-cn.md";
 

@@ -4,7 +4,12 @@
 const page = {
   STEP_MILLIS: 1100,
   LOG_DELAY_MILLIS: 40,
+  ADDRESS_MILLIS: 400,
+  /** Chats and mail programs may cut a longer link. */
+  SAFE_LINK_LENGTH: 4000,
   NO_EXERCISE: {name: "", kind: "", goals: [], misses: [], without: [], hints: []},
+  AFTER_TOUR: ["You have changed the run, and can now play freely.",
+    "Step runs the next event, and Play keeps going. Back and the slider rewind. Help explains the terms."],
 
   stage: new Stage(),
   run: null,
@@ -13,8 +18,9 @@ const page = {
   index: 0, start: 0, first: 0,
   /** The process whose view is shown, or -1. */
   viewer: -1,
-  /** The part of a link that opens the run, as long as the person has not changed it. */
+  /** The part of a link that names the exercise or the recorded run; empty for a scenario of the person. */
   origin: "",
+  /** True if the origin alone does not open the run. */
   isChanged: false,
   /** The moment at which the person has left the tour, or -1. */
   leftTourAt: -1,
@@ -29,24 +35,43 @@ const page = {
 
   // ---- opening and sharing
 
-  /** Opens #NAME, #scenario=NAME or #run=TEXT. A run may follow a name, and may have &seed=N. A scenario may have &step=N. */
+  /**
+   * Opens a link. It has NAME or scenario=NAME, or run=TEXT, or both. It may also have the seed, the length of the text, the shown moment
+   * (at), the moment at which the person has left a tour (left), and the process whose view is shown. A scenario may have a step.
+   */
   async openLink(hash) {
     const parts = new Map(hash.split("&").map(part => [part.split("=")[0], part.slice(part.indexOf("=") + 1)]));
+    const number = name => /^\d+$/.test(parts.get(name)) ? Number(parts.get(name)) : null;
     const exercise = synodLibrary.exercises.find(each => parts.has(each.name));
     const recorded = synodLibrary.scenarios.find(each => each.name === parts.get("scenario"));
     if (!exercise && !recorded && !parts.has("run")) {
       throw new Error("the link names no challenge, protocol or recorded run of this site");
     }
     const text = parts.has("run") ? Run.decode(parts.get("run")) : null;
-    await page.open(exercise ?? page.NO_EXERCISE, (exercise ?? recorded)?.scenario ?? text, text, parts.get("seed") ?? "0", hash);
+    if ((text ?? "").length < number("length")) {
+      throw new Error("the end of the run is missing");
+    }
+    const origin = exercise?.name ?? (recorded ? "scenario=" + recorded.name : "");
+    if (!await page.open(exercise ?? page.NO_EXERCISE, (exercise ?? recorded)?.scenario ?? text, text, parts.get("seed") ?? "0", origin)) {
+      return;
+    }
+    const {moments, last} = page.run;
+    if (exercise?.kind === "tour" && number("left") !== null) {
+      page.leaveTour(Math.min(number("left"), last));
+    }
+    page.viewer = number("view") in moments[0].nodes ? number("view") : -1;
     // The page of a scenario counts only the steps with events.
-    const step = page.run?.moments.filter(moment => moment.events.length > 0)[parts.get("step") - 1];
-    if (recorded && step) {
-      page.show(page.run.moments.indexOf(step));
+    const step = recorded && moments.filter(moment => moment.events.length > 0)[parts.get("step") - 1];
+    const index = step ? moments.indexOf(step) : Math.max(page.first, Math.min(number("at") ?? page.index, last));
+    if (index !== page.index || page.viewer >= 0 || page.leftTourAt >= 0) {
+      page.show(index);
     }
   },
 
-  /** Opens a scenario. If `continued` is not null, it is the same scenario with further moves, and opens at its end. */
+  /**
+   * Opens a scenario. If `continued` is not null, it is the same scenario with further moves, and opens at its end. Returns false if a
+   * later attempt has replaced this one.
+   */
   async open(exercise, scenario, continued, seed, origin) {
     if (!/^-?\d{1,18}$/.test(seed)) {
       throw new Error(`expected a whole number as the seed, found "${seed}"`);
@@ -56,21 +81,24 @@ const page = {
     document.body.setAttribute("aria-busy", "true");
     const engine = await Run.engine().finally(() => document.body.removeAttribute("aria-busy"));
     if (opening !== page.openings) {
-      return;
+      return false;
     }
     // The engine keeps the old run if the text has an error, so the person's text comes first.
     let run = new Run(engine, continued ?? scenario, seed, conditions);
     let {about, last: start} = run;
-    if (continued !== null && exercise.name) {
-      ({about, last: start} = new Run(engine, scenario, seed, conditions));
+    if (continued !== null && origin) {
+      const original = new Run(engine, scenario, seed, conditions);
       run = new Run(engine, continued, seed, conditions);
+      start = original.last;
+      // A link can name free play, and have a run that began as a tour with other processes.
+      about = original.title === run.title ? original.about : page.AFTER_TOUR;
     }
     run.about = about;
     start = Math.min(run.last, exercise.kind === "tour" ? Math.max(0, run.moments.findIndex(moment => moment.note))
       : exercise.name ? start : 0);
     page.stop();
     page.closeMenu();
-    Object.assign(page, {run, exercise, start, origin, scenario, viewer: -1, isChanged: false, leftTourAt: -1,
+    Object.assign(page, {run, exercise, start, origin, scenario, viewer: -1, isChanged: continued !== null || !origin, leftTourAt: -1,
       first: exercise.kind === "free" ? 0 : start});
     page.stage.reset(run.moments[0].nodes);
     panels.heading(page);
@@ -82,6 +110,7 @@ const page = {
           : "Press Play or Step to watch this run. At any step, select a message or a process to change it.");
     }
     scrollTo(0, 0);
+    return true;
   },
 
   /** Runs an action that opens something, and shows its error in the dialog. */
@@ -99,37 +128,53 @@ const page = {
     }
   },
 
+  /** Opens a scenario. A saved run has the other parts of its link in a comment. */
   openText(text) {
     const seed = /^# seed (\S+)/m.exec(text)?.[1] ?? byId("seed").value.trim();
+    const state = /^# playground (\S+)/m.exec(text)?.[1];
     page.tryToOpen(async () => {
-      await page.open(page.NO_EXERCISE, text, null, seed, "");
-      page.changed();
+      await (state ? page.openLink(`${state}&seed=${seed}&run=${Run.encode(text)}`) : page.open(page.NO_EXERCISE, text, null, seed, ""));
+      history.pushState(null, "", "#" + page.hash());
     });
   },
 
-  /** Returns the link to the run up to a moment, or null if it is too long. */
-  link(index) {
-    const name = page.exercise.kind === "tour" ? "" : page.exercise.name;
-    const hash = [name, page.run.seed === "0" ? "" : "seed=" + page.run.seed, "run=" + Run.encode(page.run.source(index))]
-      .filter(Boolean).join("&");
-    return hash.length > Run.MAX_LINK ? null : location.href.split("#")[0] + "#" + hash;
+  /** Returns the parts of a link that tell where the run comes from, and what the page shows of it. */
+  state(usualIndex) {
+    return [page.origin, page.leftTourAt >= 0 && "left=" + page.leftTourAt, page.index !== usualIndex && "at=" + page.index,
+      page.viewer >= 0 && "view=" + page.viewer].filter(Boolean);
   },
 
-  /** Puts the run into the address. Browsers limit the rate of such changes. */
-  changed() {
-    page.isChanged = true;
-    clearTimeout(page.addressTimer);
-    page.addressTimer = setTimeout(() => history.replaceState(null, "",
-      (page.isChanged && page.link(page.run.last)) || "#" + page.origin), 400);
+  /** Returns the whole run as a scenario. The site has the description of its own runs. */
+  source: () => page.run.source(page.origin ? [] : page.run.about),
+
+  /** Returns the end of the link to the whole run. The run comes last, so that its length shows if a program has cut the link. */
+  hash() {
+    const parts = page.state(page.isChanged ? page.run.last : page.start);
+    if (page.run.seed !== "0") {
+      parts.push("seed=" + page.run.seed);
+    }
+    if (page.isChanged) {
+      const run = Run.encode(page.source());
+      parts.push("length=" + Run.decode(run).length, "run=" + run);
+    }
+    return parts.join("&");
+  },
+
+  /** Puts the run into the address soon. Browsers limit the rate of such changes. */
+  updateAddress() {
+    page.addressTimer ||= setTimeout(() => {
+      page.addressTimer = 0;
+      history.replaceState(null, "", "#" + page.hash());
+    }, page.ADDRESS_MILLIS);
   },
 
   share() {
-    const link = page.link(page.index);
+    const link = location.href.split("#")[0] + "#" + page.hash();
     const seed = page.run.seed === "0" ? "" : page.run.seed;
-    const text = (seed ? `# seed ${seed}\n` : "") + page.run.source(page.index);
-    byId("link").value = link ?? "";
-    byId("link-row").hidden = byId("copy").hidden = link === null;
-    byId("too-long").hidden = link !== null;
+    const state = page.state(null).join("&");
+    const text = `# seed ${page.run.seed}\n# playground ${state}\n` + page.source();
+    byId("link").value = link;
+    byId("long-link").hidden = link.length <= page.SAFE_LINK_LENGTH;
     byId("source").value = text;
     byId("save").href = "data:text/plain;charset=utf-8," + encodeURIComponent(text);
     panels.text("command", "bin/synod lab run.lab" + (seed ? " --seed " + seed : ""));
@@ -160,6 +205,7 @@ const page = {
     const isNext = millis > 0 && index === page.index + 1;
     const focused = document.activeElement;
     page.index = index;
+    page.updateAddress();
     panels.task(page);
     panels.above(page);
     logs.draw(beginner.moment(page, index), page.viewer);
@@ -245,26 +291,31 @@ const page = {
 
   // ---- moves and time
 
-  /** Changes the run after the shown moment. Returns false if the engine refuses. */
+  /** Changes the run after the shown moment. Returns false if the engine refuses; the later moments are then gone too. */
   change(action) {
+    page.isChanged = true;
+    page.updateAddress();
+    if (page.exercise.kind === "tour") {
+      page.leaveTour(page.index);
+    }
     try {
       page.run.backTo(page.index);
       action();
-      page.changed();
+      return true;
     } catch (error) {
       page.stop();
+      page.show(page.index);
       page.say("Not possible: " + error.message, true);
       return false;
     }
-    if (page.exercise.kind === "tour") {
-      // The texts of the tour do not fit a changed run.
-      page.exercise = synodLibrary.exercises.find(each => each.name === page.run.protocol);
-      page.run.about = ["You have changed the run, and can now play freely.",
-        "Step runs the next event, and Play keeps going. Back and the slider rewind. Help explains the terms."];
-      page.leftTourAt = page.index;
-      panels.heading(page);
-    }
-    return true;
+  },
+
+  /** Turns a tour into free play, because its texts do not fit a changed run. */
+  leaveTour(index) {
+    page.exercise = synodLibrary.exercises.find(each => each.name === page.run.protocol);
+    page.run.about = page.AFTER_TOUR;
+    page.leftTourAt = index;
+    panels.heading(page);
   },
 
   move(line) {
@@ -328,15 +379,9 @@ const page = {
   },
 
   async reset() {
-    const [name] = page.origin.split("&");
     const hints = [...byId("hints").children];
-    if (synodLibrary.exercises.some(each => each.name === name) || name.startsWith("scenario=")) {
-      await page.openLink(name);
-      history.replaceState(null, "", "#" + name);
-    } else {
-      await page.open(page.NO_EXERCISE, page.scenario, null, page.run.seed, page.origin);
-      page.changed();
-    }
+    await (page.origin ? page.openLink(`${page.origin}&seed=${page.run.seed}`)
+      : page.open(page.NO_EXERCISE, page.scenario, null, page.run.seed, ""));
     byId("hints").append(...hints);
     panels.task(page);
   },
@@ -434,11 +479,13 @@ const page = {
 
   begin() {
     panels.choices();
-    const follow = () => {
+    const follow = address => {
+      page.stop();
       clearTimeout(page.addressTimer);
-      page.tryToOpen(() => page.openLink(location.hash.slice(1) || "first-value"));
+      page.addressTimer = 0;
+      page.tryToOpen(() => page.openLink(new URL(address).hash.slice(1) || "first-value"));
     };
-    addEventListener("hashchange", follow);
+    addEventListener("hashchange", event => follow(event.newURL));
     const sizes = new ResizeObserver(() => page.run && page.drawStage(0));
     ["stage", "upper", "air", "lower"].forEach(id => sizes.observe(byId(id)));
     document.addEventListener("click", page.onClick);
@@ -454,7 +501,7 @@ const page = {
       page.openText(await event.target.files[0].text());
       event.target.value = "";
     });
-    follow();
+    follow(location.href);
   },
 };
 

@@ -2,8 +2,6 @@
 
 /** A run in the compiled engine, with the moments that the page has fetched. */
 class Run {
-  static MAX_LINK = 4000;
-
   /** The promise of the engine, or null before the first run and after a failed download. */
   static loading = null;
 
@@ -80,8 +78,9 @@ class Run {
     return !answer.quiet;
   }
 
-  source(index) {
-    return this.ask("source", index).text;
+  /** Returns the whole run as a scenario, with these paragraphs as its description. */
+  source(about) {
+    return about.map(paragraph => `text ${paragraph}\n`).join("") + this.ask("source", this.last).text;
   }
 
   /** Encodes a scenario for a link, so that it stays readable. */

@@ -3,6 +3,8 @@
 (() => {
   const MAX_RESULTS = 30;
   const EXCERPT_LENGTH = 220;
+  const MAX_WORDS = 40;
+  const MAX_COMPLETIONS = 50;
   const root = new URL('.', document.currentScript.src);
   const [input, found, article] = ['#search', '#found', 'article'].map(selector => document.querySelector(selector));
   const [status, list] = found.children;
@@ -22,23 +24,43 @@
     builder.field('page', {boost: 2});
     builder.field('heading', {boost: 4});
     builder.field('text');
-    SECTIONS.forEach(([, page, heading, text], id) => builder.add({id, page: wordsOf(page), heading: wordsOf(heading), text: wordsOf(text)}));
-    return builder.build();
+    const vocabulary = new Set();
+    SECTIONS.forEach(([, ...fields], id) => {
+      const [page, heading, text] = fields.map(wordsOf);
+      [...heading, ...text].forEach(word => vocabulary.add(word));
+      builder.add({id, page, heading, text});
+    });
+    return {index: builder.build(), vocabulary};
   }
 
-  /** Finds the sections with all words. If there are none, the last word may be unfinished. */
-  function matches(index, words) {
+  /** Returns the terms that stand for a word. One that the manual lacks may be unfinished, and then longer than its stem in the index. */
+  function termsOf(word, vocabulary) {
+    const completions = vocabulary.has(word) ? [] : [...vocabulary].filter(each => each.startsWith(word))
+      .sort((one, other) => one.length - other.length).slice(0, MAX_COMPLETIONS);
+    return [...new Set([word, ...completions].map(each => lunr.stemmer(new lunr.Token(each)).toString()))];
+  }
+
+  /**
+   * Finds the closest sections, each with the share of the words that it has. No word is required, because a pasted error has paths and
+   * addresses that the manual lacks.
+   */
+  function matches({index, vocabulary}, words) {
     const telling = words.filter(word => lunr.stopWordFilter(word));
-    const required = telling.length > 0 ? telling : words;
-    const presence = lunr.Query.presence.REQUIRED;
-    const whole = index.query(query => query.term(required, {presence}));
-    return whole.length > 0 ? whole : index.query(query => query.term(required.slice(0, -1), {presence})
-      .term(required.at(-1), {presence, usePipeline: false, wildcard: lunr.Query.wildcard.TRAILING}));
+    const wanted = [...new Set(telling.length > 0 ? telling : words)].slice(0, MAX_WORDS).map(word => termsOf(word, vocabulary));
+    const hits = index.query(query => query.term([...new Set(wanted.flat())], {usePipeline: false})).map(({ref, score, matchData}) => {
+      const terms = Object.keys(matchData.metadata);
+      return {section: SECTIONS[ref], score, terms, share: wanted.filter(each => each.some(term => terms.includes(term))).length / wanted.length};
+    });
+    return hits.some(hit => hit.share === 1) ? hits.filter(hit => hit.share > 1 / 2) : hits;
   }
 
-  /** The index knows no order of words, so the exact phrase gets a bonus. Users need the internals and the changelog least. */
+  /**
+   * The index knows no order of words, so the exact phrase gets a bonus, most of all as a heading or as a name in a reference table. Users
+   * need the internals and the changelog least.
+   */
   function weight([link, , heading, text], phrase) {
-    const exactness = heading.toLowerCase() === phrase ? 8 : `${heading} ${text}`.toLowerCase().includes(phrase) ? 4 : 1;
+    const title = heading.toLowerCase();
+    const exactness = title === phrase || title.split(', ').includes(phrase) ? 16 : `${title} ${text.toLowerCase()}`.includes(phrase) ? 4 : 1;
     return /^(internals\/|architecture|changelog)/.test(link) ? exactness / 3 : exactness;
   }
 
@@ -62,15 +84,16 @@
     const phrase = input.value.trim().toLowerCase();
     const words = wordsOf(phrase);
     const hits = (words.length > 0 ? matches(index, words) : [])
-      .map(hit => ({...hit, score: hit.score * weight(SECTIONS[hit.ref], phrase)}))
+      .map(hit => ({...hit, score: hit.score * hit.share ** 2 * weight(hit.section, phrase)}))
       .sort((one, other) => other.score - one.score);
-    status.textContent = hits.length === 0 ? 'No section has all of these words.'
-      : hits.length > MAX_RESULTS ? `The best ${MAX_RESULTS} of ${hits.length} sections:` : `${hits.length} section${hits.length > 1 ? 's' : ''}:`;
+    status.textContent = hits.length === 0 ? 'No section has any of these words.'
+      : hits.every(hit => hit.share < 1) ? 'No section has all of these words. These are the closest:'
+        : hits.length > MAX_RESULTS ? `The best ${MAX_RESULTS} of ${hits.length} sections:` : `${hits.length} section${hits.length > 1 ? 's' : ''}:`;
     list.replaceChildren(...hits.slice(0, MAX_RESULTS).map(hit => {
-      const [link, page, heading, text] = SECTIONS[hit.ref];
+      const [link, page, heading, text] = hit.section;
       return element('li', {},
         element('a', {href: new URL(link, root)}, page === heading ? page : `${page} › ${heading}`),
-        element('p', {}, ...excerpt(text, [phrase, ...Object.keys(hit.matchData.metadata)])));
+        element('p', {}, ...excerpt(text, [phrase, ...hit.terms])));
     }));
   }
 

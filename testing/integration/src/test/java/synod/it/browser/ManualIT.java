@@ -31,6 +31,8 @@ import synod.testkit.Await;
 final class ManualIT {
     private static final Path DOCS = Path.of("../../docs");
     private static final Pattern LINK_TO_SECTION = Pattern.compile("href=\"([^\"#:]*)#([^\"]+)\"");
+    private static final String CELLS_FIT =
+            "[...document.querySelectorAll('td')].every(cell => cell.getBoundingClientRect().right <= 360)";
 
     private Path site;
     private Browser browser;
@@ -113,11 +115,45 @@ final class ManualIT {
         "synod_peer_behind_seconds, reference/metrics.html",
         "how do I grow a volume, install/kubernetes.html#grow-the-volumes",
         "Byzant, protocols/foundations.html#the-byzantine-generals-problem",
+        "authenticat, move/compatibility.html#authentication",
+        "KeeperErrorCode = ConnectionLoss for /app, reference/errors.html#entry:ConnectionLossException",
+        "org.apache.zookeeper.KeeperException$NoNodeException: KeeperErrorCode = NoNode for /shop/17, reference/errors.html#entry:NoNodeException",
+        "KeeperErrorCode = ConnectionLoss for /app, operate/troubleshooting.html#connectionloss",
+        "分布式事务, learn/zh-cn.html",
         "活锁, learn/zh-cn.html"
     })
     void searchFindsNamesQuestionsUnfinishedWordsAndChinese(String words, String expected) {
         page.open("internals/decisions/index.html");
         assertThat(search(words).stream().limit(3)).anyMatch(link -> link.startsWith(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "tickTime, configuration",
+        "maxClientCnxns, configuration",
+        "synod.durability, configuration",
+        "synod_mirror_lag_seconds, metrics"
+    })
+    void theEntryOfANameComesFirst(String name, String reference) {
+        page.open("manual.html");
+        assertThat(search(name)).first().isEqualTo("reference/" + reference + ".html#entry:" + name);
+        page.key("Enter");
+        awaitSection("entry:" + name);
+    }
+
+    @Test
+    void aPhoneShowsEachColumnOfAReferenceTableAndALinkToTheChinesePage() throws IOException {
+        page.use(Device.FINGER, false);
+        for (String name : List.of("metrics", "commands", "errors", "configuration")) {
+            page.open("reference/" + name + ".html");
+            assertThat(page.is(CELLS_FIT)).as(name).isTrue();
+        }
+        page.value("document.getElementById('entry:tickTime').scrollIntoView()");
+        page.photograph("table");
+        page.open("index.html");
+        page.photograph("front");
+        browser.click("a[lang=zh-CN]");
+        awaitPage("document.documentElement.lang === 'zh-CN'");
     }
 
     @Test
@@ -140,10 +176,12 @@ final class ManualIT {
     @Test
     void anyTextIsAValidQueryAndEscapeEndsTheSearch() {
         page.open("manual.html");
-        for (String words : List.of("zzzqqq", "***", "page:zzzqqq^ ~", "<img src=zzzqqq>", "zzzqqq __proto__")) {
-            assertThat(search(words)).as(words).isEmpty();
-            assertThat(page.text("#found")).as(words).contains("No section");
+        for (String words :
+                List.of("zzzqqq", "***", "page:zzzqqq^ ~", "<img src=zzzqqq>", "zzzqqq __proto__ constructor")) {
+            search(words);
+            assertThat(page.text("#found")).as(words).startsWith("No section");
         }
+        assertThat(search("zzzqqq")).isEmpty();
         assertThat(search("the")).hasSize(30);
         assertThat(page.text("#found")).startsWith("The best 30 of ");
         page.key("Escape");
@@ -191,6 +229,7 @@ final class ManualIT {
                     .as("pictures of %s", article)
                     .isTrue();
             assertThat(page.crowding()).as("%s", article).isEmpty();
+            assertThat(page.is(CELLS_FIT)).as("tables of %s", article).isTrue();
         }
         page.open("learn/zh-cn.html");
         page.photograph("chinese");

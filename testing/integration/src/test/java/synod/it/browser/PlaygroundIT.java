@@ -30,6 +30,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.it.browser.PlaygroundPage.Device;
@@ -62,6 +63,17 @@ final class PlaygroundIT {
     private static final String WRITE_IF_IDLE = """
             page.run.moments.at(-1).messages.length === 0 && document.querySelector('.leads:not(.down)') !== null
               && Boolean(byId('requests').querySelector('[data-line]')?.click())""";
+
+    /** All that a link or a file must bring back. */
+    private static final String SHOWN = "[" + ALL_MOMENTS
+            + ", page.run.seed, ...['task', 'clock', 'facts'].map(id => byId(id).innerText), byId('slider').min]";
+
+    /** Returns the names of the controls, processes and tables that are covered or below the screen. */
+    private static final String OUT_OF_SIGHT = """
+            [...document.querySelectorAll('#play, #step, #slider, .node, #logs:not([hidden])')].filter(each => {
+              const box = each.getBoundingClientRect();
+              return !each.contains(document.elementFromPoint(box.x + box.width / 2, box.bottom - 3));
+            }).map(each => each.id || each.dataset.name).join(' ')""";
 
     private Path site;
     private Browser browser;
@@ -359,19 +371,106 @@ final class PlaygroundIT {
         page.move("propose Q Y");
         page.move("play");
         page.press("#show-share");
-        assertThat(page.text("#too-long")).contains("too long");
+        assertThat(page.text("#long-link")).contains("A file is safer");
         String saved = page.value("fetch(byId('save').href).then(answer => answer.text())")
                 .asText();
         Path file = Files.writeString(folder.resolve("run.lab"), saved + "expect P learnt Y\n");
         assertThat(lab(0, file.toString(), "--format", "text")).contains("learns Y");
 
-        page.open("play.html#2pc");
+        openFile(file);
+        assertSameAsOnTheJvm("0\n" + saved);
+    }
+
+    private void openFile(Path file) {
+        page.open("play.html#3pc-skeen");
         String input = browser.call("Runtime.evaluate", "expression", "byId('file')")
                 .at("/result/objectId")
                 .asText();
         browser.call("DOM.setFileInputFiles", "objectId", input, "files", List.of(file.toString()));
-        page.await("page.run.protocol === 'paxos'");
-        assertSameAsOnTheJvm("0\n" + saved);
+        page.await("page.origin !== '3pc-skeen' || byId('open').open");
+    }
+
+    /** Opens the address, the shared link and the saved file. Each must show what the page shows. */
+    private void assertReopensTheSame(Path folder) throws IOException {
+        JsonNode shown = page.value(SHOWN);
+        page.await("page.addressTimer === 0");
+        String address = page.value("location.href").asText();
+        page.value("page.share()");
+        assertThat(page.value("byId('link').value").asText()).isEqualTo(address);
+        Path file = Files.writeString(
+                folder.resolve("run.lab"), page.value("byId('source').value").asText());
+        page.open(address);
+        assertThat(page.value(SHOWN)).as("the link").isEqualTo(shown);
+        openFile(file);
+        assertThat(page.value(SHOWN)).as("the file").isEqualTo(shown);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "multipaxos, A, 0",
+        "block-2pc, A, 0",
+        "three-servers&at=3, C, 0",
+        "scenario=paxos-basic&step=3, A, 0",
+        "seed=7&run=text+Mine./protocol+zab/nodes+A+B+C/run+10ms, A, 0",
+        "paxos, A, 150"
+    })
+    void aRunReopensWithItsLaterMovesItsStepAndItsTask(String link, String process, int rounds, @TempDir Path folder)
+            throws IOException {
+        page.use(Device.MOUSE, false);
+        page.open("play.html#" + link);
+        page.value("for (let i = 0; i < " + rounds
+                + "; i++) { page.run.move('crash B'); page.run.move('restart B'); page.index += 2; }");
+        page.value("page.show(Math.min(page.index, page.run.last))");
+        page.move("crash " + process);
+        page.move("restart " + process);
+        page.press("#back");
+        page.press("#back");
+        page.press("[data-name=" + process + "]");
+        page.press("#menu [data-view]");
+        assertReopensTheSame(folder);
+    }
+
+    @Test
+    void aTourReopensAtItsPart(@TempDir Path folder) throws IOException {
+        page.use(Device.MOUSE, false);
+        page.open("play.html#three-servers");
+        page.press("#tour-next");
+        page.await("!page.isPlaying");
+        assertThat(page.text("#kicker")).containsIgnoringCase("part 2");
+        assertReopensTheSame(folder);
+    }
+
+    @Test
+    void aLinkOfTheLastReleaseOpensAtItsEndAndACutLinkIsRefused() {
+        page.use(Device.MOUSE, false);
+        page.open(
+                "play.html#multipaxos&run=title+Three+servers+and+one+log/protocol+multipaxos/nodes+A+B+C/run+1ms/crash+C");
+        assertThat(page.text("[data-name=C]")).contains("crashed");
+        assertThat(page.text("#about")).contains("play freely").doesNotContain("Five");
+        page.move("crash B");
+        page.press("#show-share");
+        String link = page.value("byId('link').value").asText();
+        page.open(link.substring(0, link.lastIndexOf('/')));
+        assertThat(page.text("#open-error")).contains("the end of the run is missing");
+    }
+
+    @Test
+    void theControlsAndTheStageFitALaptop() throws IOException {
+        page.use(Device.MOUSE, false);
+        page.resize(1366, 657);
+        for (String kind : List.of("free", "challenge")) {
+            for (Exercise exercise : Exercises.ofKind(kind)) {
+                page.open("play.html#" + exercise.name());
+                page.value("for (let i = 0; i < 6; i++) page.step(0); page.show(page.index - 1); scrollTo(0, 0)");
+                assertThat(page.value(OUT_OF_SIGHT).asText())
+                        .as(exercise.name())
+                        .isEmpty();
+                assertThat(page.crowding()).as(exercise.name()).isEmpty();
+            }
+        }
+        page.open("play.html#multipaxos");
+        page.move("propose A x=1");
+        page.photograph("laptop");
     }
 
     @Test

@@ -57,17 +57,7 @@ final class PlaygroundPage {
     void use(Device chosen, boolean isDark) {
         device = chosen;
         boolean isPhone = chosen == Device.FINGER;
-        width = isPhone ? 360 : 1440;
-        browser.call(
-                "Emulation.setDeviceMetricsOverride",
-                "width",
-                width,
-                "height",
-                isPhone ? 740 : 900,
-                "deviceScaleFactor",
-                1,
-                "mobile",
-                isPhone);
+        resize(isPhone ? 360 : 1440, isPhone ? 740 : 900);
         browser.call("Emulation.setTouchEmulationEnabled", "enabled", isPhone);
         // Without motion a chip is at its place at once.
         browser.call(
@@ -76,6 +66,20 @@ final class PlaygroundPage {
                 List.of(
                         Map.of("name", "prefers-reduced-motion", "value", "reduce"),
                         Map.of("name", "prefers-color-scheme", "value", isDark ? "dark" : "light")));
+    }
+
+    void resize(int newWidth, int height) {
+        width = newWidth;
+        browser.call(
+                "Emulation.setDeviceMetricsOverride",
+                "width",
+                width,
+                "height",
+                height,
+                "deviceScaleFactor",
+                1,
+                "mobile",
+                device == Device.FINGER);
     }
 
     /** Loads a page anew, and waits for its run if it is the playground. */
