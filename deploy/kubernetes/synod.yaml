@@ -108,6 +108,10 @@ data:
       for ((n = 1; n <= replicas || n <= id; n++)); do
         echo "server.$n=$(host_of "$n"):$SYNOD_PEER_PORT:3888"
       done
+      if [ -n "${SYNOD_PRIORITIES-}" ]; then
+        read -ra priorities <<<"$SYNOD_PRIORITIES"
+        echo "synod.priority=${priorities[id - 1]:-0}"
+      fi
       if [ -f /etc/synod-config/zoo.cfg ]; then
         echo "$(</etc/synod-config/zoo.cfg)"
       fi

@@ -2,6 +2,8 @@
 
 # Number of voters: 1, 3, 5, 7 or 9. The members follow the replicas of the StatefulSet.
 replicas: 3
+# The leader priority of each pod from 0 to 100, for example [2, 1, 0]. Further pods have 0. See docs/operate/zones.md.
+leaderPriorities: []
 
 # Set these only at the installation: other names mean other pods and other volumes.
 nameOverride: ""

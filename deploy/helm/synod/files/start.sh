@@ -20,6 +20,10 @@ configure() {
   for ((n = 1; n <= replicas || n <= id; n++)); do
     echo "server.$n=$(host_of "$n"):$SYNOD_PEER_PORT:3888"
   done
+  if [ -n "${SYNOD_PRIORITIES-}" ]; then
+    read -ra priorities <<<"$SYNOD_PRIORITIES"
+    echo "synod.priority=${priorities[id - 1]:-0}"
+  fi
   if [ -f /etc/synod-config/zoo.cfg ]; then
     echo "$(</etc/synod-config/zoo.cfg)"
   fi

@@ -90,6 +90,9 @@ spec:
             # Commands in the pod send credentials only to an admin port that is named.
             - {name: SYNOD_ADMIN, value: "127.0.0.1:{{ .Values.ports.admin }}"}
             - {name: SYNOD_OPTS, value: {{ .Values.javaOptions | quote }}}
+            {{- with .Values.leaderPriorities }}
+            - {name: SYNOD_PRIORITIES, value: {{ join " " . | quote }}}
+            {{- end }}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             {{- with .Values.extraEnv }}

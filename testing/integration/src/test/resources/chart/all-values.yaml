@@ -1,5 +1,6 @@
 # Every switch of the chart has another value than its default here, except the names and the digest.
 replicas: 5
+leaderPriorities: [2, 1]
 image: {repository: example/synod, tag: "1.2", pullPolicy: Always, pullSecrets: [pull]}
 config: {jute.maxbuffer: 4000000, synod.stop.patienceMillis: 90000, reconfigEnabled: true, synod.reads: lease}
 configSecret: passwords

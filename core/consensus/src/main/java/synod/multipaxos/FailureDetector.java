@@ -34,7 +34,7 @@ final class FailureDetector {
     private final RecentPeak gaps;
 
     /** Additional waiting time, so that voters with a higher priority start their elections first. */
-    private final long priorityDelayNanos;
+    private long priorityDelayNanos;
 
     private @Nullable NodeId leader;
     private Ballot ballot = Ballot.ZERO;
@@ -90,10 +90,15 @@ final class FailureDetector {
         this.random = random;
         this.rounds = new RoundTimer(settings, now);
         this.gaps = new RecentPeak(settings, now);
-        this.priorityDelayNanos = rank * (settings.electionTimeoutNanos() / 2);
+        setRank(rank);
         this.lastHeard = now;
         this.doublingsChangedAt = now;
         this.deadline = now + startTimeout();
+    }
+
+    /** Sets the number of different priorities above that of this node. */
+    void setRank(int rank) {
+        priorityDelayNanos = rank * (settings.electionTimeoutNanos() / 2);
     }
 
     /** Returns the time that an election may take. */

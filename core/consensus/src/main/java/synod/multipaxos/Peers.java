@@ -89,15 +89,19 @@ final class Peers {
         for (Member voter : membership.voters()) {
             Progress progress = of(voter.id());
             boolean isFit = isAnswering(now, voter.id()) && progress.canWrite() && condition.test(progress);
-            best = isFit && (best == null || isBetter(voter, best)) ? voter : best;
+            best = isFit && (best == null || isBetter(now, voter, best)) ? voter : best;
         }
         return best == null ? null : best.id();
     }
 
-    private boolean isBetter(Member voter, Member than) {
-        return voter.priority() != than.priority()
-                ? voter.priority() > than.priority()
-                : of(voter.id()).learnt() > of(than.id()).learnt();
+    private boolean isBetter(long now, Member voter, Member than) {
+        int order = Integer.compare(priority(now, voter), priority(now, than));
+        return order != 0 ? order > 0 : of(voter.id()).learnt() > of(than.id()).learnt();
+    }
+
+    /** A transfer stops all writes until the successor has caught up, so the priority of a voter that is behind does not count. */
+    private int priority(long now, Member voter) {
+        return of(voter.id()).state(now, members.self()) == PeerState.REPLICATING ? voter.priority() : 0;
     }
 
     /**

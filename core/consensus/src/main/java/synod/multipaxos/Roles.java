@@ -287,6 +287,7 @@ final class Roles {
         candidate = null;
         preVoting.end();
         members.set(newest);
+        detector.setRank(members.rank());
         highest = newest.ballot().isAbove(highest) ? newest.ballot() : highest;
         learner.onKnownChosen(newest.slot());
         votingStatus.onMembership(now, newest, out);

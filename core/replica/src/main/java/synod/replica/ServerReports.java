@@ -42,7 +42,8 @@ public final class ServerReports {
     /** The clocks of two servers may differ by this much. */
     private static final long CLOCK_ERROR_MILLIS = 300_000;
 
-    private record Received(PeerMessage.ServerReport report, long atNanos) {}
+    /** The last report of a server, and its last two measured fsyncs. A report of an idle second has none. */
+    private record Received(PeerMessage.ServerReport report, long atNanos, long lastMicros, long earlierMicros) {}
 
     private final NodeId self;
     private final PeerPort peers;
@@ -64,7 +65,31 @@ public final class ServerReports {
 
     /** A peer has sent its report. */
     public void onReceived(long now, NodeId from, PeerMessage.ServerReport report) {
-        received.put(from, new Received(report, now));
+        Received before = received.getOrDefault(from, new Received(report, now, 0, 0));
+        received.put(
+                from,
+                report.fsyncMicros() == 0
+                        ? new Received(report, now, before.lastMicros, before.earlierMicros)
+                        : new Received(report, now, report.fsyncMicros(), before.lastMicros));
+    }
+
+    /** Returns true if a voter would not keep the leadership because of its disk, or has lately given it away for that reason. */
+    public boolean hasBadDisk(long now, NodeId voter) {
+        Received last = received.get(voter);
+        if (last == null || report(voter, now) == null) {
+            return false;
+        }
+        long micros = Math.min(last.lastMicros, last.earlierMicros);
+        return last.report.isShort()
+                || last.report.isSick()
+                || received.entrySet().stream()
+                        .filter(other ->
+                                log.membership().indexOf(other.getKey()) >= 0 && report(other.getKey(), now) != null)
+                        .anyMatch(other -> isSlow(micros, other.getValue().lastMicros));
+    }
+
+    private static boolean isSlow(long micros, long otherMicros) {
+        return micros > SLOW_MICROS && micros / SLOW_FACTOR > otherMicros;
     }
 
     /**
@@ -83,6 +108,7 @@ public final class ServerReports {
         }
         boolean isSick = now - movedAtNanos < SICK_NANOS;
         PeerMessage.ServerReport own = new PeerMessage.ServerReport(isShort, isSick, fsyncMicros, lastBackupMillis);
+        onReceived(now, self, own);
         Membership members = log.membership();
         for (Member voter : members.voters()) {
             send(voter.id(), own);
@@ -119,15 +145,13 @@ public final class ServerReports {
         NodeId best = null;
         long bestMicros = Long.MAX_VALUE;
         for (Member voter : members.voters()) {
-            PeerMessage.ServerReport report = report(voter.id(), now);
+            PeerMessage.ServerReport report = voter.id().equals(self) ? null : report(voter.id(), now);
             if (report != null && !report.isShort() && !report.isSick() && report.fsyncMicros() < bestMicros) {
                 best = voter.id();
                 bestMicros = report.fsyncMicros();
             }
         }
-        boolean isSlow =
-                best != null && own.fsyncMicros() > SLOW_MICROS && own.fsyncMicros() / SLOW_FACTOR > bestMicros;
-        slowReports = isSlow ? slowReports + 1 : 0;
+        slowReports = isSlow(own.fsyncMicros(), bestMicros) ? slowReports + 1 : 0;
         boolean isNeeded = own.isShort() || slowReports >= SLOW_REPORTS;
         if (best != null && isNeeded && log.isLeading() && now - movedAtNanos >= INTERVAL_NANOS) {
             movedAtNanos = now;

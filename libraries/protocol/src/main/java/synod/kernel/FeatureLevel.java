@@ -61,6 +61,7 @@ public final class FeatureLevel {
      * The ACLs of limits keep the password hashes and protected paths in their names from everyone.
      * The raise to this level closes existing limits too. A purge of the history is replicated.
      * An ACL can mark a subtree whose znodes inherit their ACLs. A limit can name a certificate by a URI.
+     * Servers exchange their leader priorities.
      */
     public static final int SEVENTH = 7;
 

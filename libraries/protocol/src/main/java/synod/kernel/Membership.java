@@ -85,6 +85,12 @@ public record Membership(List<Member> voters, List<NodeId> observers, Quorums qu
         return -1;
     }
 
+    /** Returns the priority of a voter, and 0 for any other node. */
+    public int priorityOf(NodeId node) {
+        int index = indexOf(node);
+        return index < 0 ? 0 : voters.get(index).priority();
+    }
+
     /** Returns true if the node is a voter or an observer. */
     public boolean contains(NodeId node) {
         return indexOf(node) >= 0 || observers.contains(node);

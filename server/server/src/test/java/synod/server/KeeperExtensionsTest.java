@@ -53,7 +53,7 @@ final class KeeperExtensionsTest extends ServersTestCase {
 
     @Test
     void clientUsesAllOperationsBelowItsChroot() throws IOException, InterruptedException {
-        Server server = alone("synod.availabilityZone=west\n");
+        Server server = alone("synod.zone=west\n");
         try (Client outer = connect(server, "");
                 Client client = connect(server, "/app")) {
             assertThat(outer.call(Call.data("/keeper/availability_zone", false)).data())

@@ -105,6 +105,7 @@ public final class MemberChanges {
     private final FileNotes fileNotes;
     private final JoiningServers joining;
     private final LeavingServers leaving;
+    private final LeaderPriorities priorities;
     private final long versionAtStart;
     private final ServerList serversAtStart;
     private BooleanSupplier hasClients = () -> false;
@@ -141,6 +142,7 @@ public final class MemberChanges {
         this.fileNotes = new FileNotes(notes, now);
         this.joining = new JoiningServers(self, peers);
         this.leaving = new LeavingServers(settings);
+        this.priorities = new LeaderPriorities(self, settings.priority(), peers, log, this, notes);
         leaving.onMembership(now, log.membershipSlot(), log.deliveredMembership());
         this.versionAtStart = newestVersion();
         this.serversAtStart = ServerList.of(log.membership());
@@ -173,6 +175,11 @@ public final class MemberChanges {
     /** Returns the last report of another server; null if it has sent none since the start of this one. */
     public @Nullable Report reportOf(NodeId server) {
         return reports.get(server);
+    }
+
+    /** Returns the part that follows the leader priorities. */
+    public LeaderPriorities priorities() {
+        return priorities;
     }
 
     /** Returns the settings. */
@@ -428,14 +435,14 @@ public final class MemberChanges {
     }
 
     /**
-     * Asks the leader to hand leadership over.
+     * Asks the leader to hand leadership over, for an operator. Priorities do not undo that.
      *
      * @param to the next leader; null for the voter that has the most of the log
      */
     public void transferLeadership(long now, @Nullable NodeId to) {
         NodeId leader = log.leader();
         if (self.equals(leader)) {
-            log.transfer(now, to);
+            priorities.transfer(now, to);
         } else if (leader != null) {
             peers.send(leader, new PeerMessage.Transfer(to));
         }

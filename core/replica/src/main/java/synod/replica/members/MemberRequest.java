@@ -206,7 +206,10 @@ final class MemberRequest {
         former.stream()
                 .filter(server -> !next.contains(server) && isRunning.test(server))
                 .forEach(learners::add);
-        return new Membership(next.voters(), List.copyOf(learners), next.quorums(), next.addresses());
+        List<Member> voters = next.voters().stream()
+                .map(voter -> new Member(voter.id(), current.priorityOf(voter.id())))
+                .toList();
+        return new Membership(voters, List.copyOf(learners), next.quorums(), next.addresses());
     }
 
     /** Handles an answer of the leader. It may belong to an earlier question, if the leader is far away. */

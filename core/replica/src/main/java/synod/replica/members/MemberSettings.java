@@ -25,7 +25,8 @@ public record MemberSettings(
         long steadyNanos,
         long drainNanos,
         MemberPolicy policy,
-        boolean mayBootstrap) {
+        boolean mayBootstrap,
+        PrioritySettings priority) {
     private static final long SECOND = 1_000_000_000L;
 
     /** The settings of a server without other configuration. */
@@ -52,31 +53,92 @@ public record MemberSettings(
             long steadyNanos,
             long drainNanos,
             MemberPolicy policy) {
-        this(followsFiles, listed, isNew, release, patienceNanos, steadyNanos, drainNanos, policy, true);
+        this(
+                followsFiles,
+                listed,
+                isNew,
+                release,
+                patienceNanos,
+                steadyNanos,
+                drainNanos,
+                policy,
+                true,
+                PrioritySettings.FIXED);
     }
 
     /** Returns the same settings with or without the permission to bootstrap. */
     public MemberSettings withBootstrap(boolean isAllowed) {
         return new MemberSettings(
-                followsFiles, listed, isNew, release, patienceNanos, steadyNanos, drainNanos, policy, isAllowed);
+                followsFiles,
+                listed,
+                isNew,
+                release,
+                patienceNanos,
+                steadyNanos,
+                drainNanos,
+                policy,
+                isAllowed,
+                priority);
     }
 
     /** Returns the same settings with another list in the configuration file. */
     public MemberSettings withListed(Bytes text, boolean isNewText) {
         return new MemberSettings(
-                followsFiles, text, isNewText, release, patienceNanos, steadyNanos, drainNanos, policy, mayBootstrap);
+                followsFiles,
+                text,
+                isNewText,
+                release,
+                patienceNanos,
+                steadyNanos,
+                drainNanos,
+                policy,
+                mayBootstrap,
+                priority);
     }
 
     /** Returns the same settings for software of this version. */
     public MemberSettings withRelease(Bytes version) {
         return new MemberSettings(
-                followsFiles, listed, isNew, version, patienceNanos, steadyNanos, drainNanos, policy, mayBootstrap);
+                followsFiles,
+                listed,
+                isNew,
+                version,
+                patienceNanos,
+                steadyNanos,
+                drainNanos,
+                policy,
+                mayBootstrap,
+                priority);
     }
 
     /** Returns the same settings with another policy. */
     public MemberSettings withPolicy(MemberPolicy other) {
         return new MemberSettings(
-                followsFiles, listed, isNew, release, patienceNanos, steadyNanos, drainNanos, other, mayBootstrap);
+                followsFiles,
+                listed,
+                isNew,
+                release,
+                patienceNanos,
+                steadyNanos,
+                drainNanos,
+                other,
+                mayBootstrap,
+                priority);
+    }
+
+    /** Returns the same settings with another leader priority. */
+    public MemberSettings withPriority(PrioritySettings other) {
+        return new MemberSettings(
+                followsFiles,
+                listed,
+                isNew,
+                release,
+                patienceNanos,
+                steadyNanos,
+                drainNanos,
+                policy,
+                mayBootstrap,
+                other);
     }
 
     /** Returns true for {@link MemberPolicy#ZOOKEEPER}. */

@@ -2,6 +2,7 @@ package synod.replica.members;
 
 import java.util.List;
 import synod.kernel.LogLine;
+import synod.kernel.Member;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 
@@ -110,6 +111,28 @@ public sealed interface MembersNote extends Note {
                             servers.stream().map(NodeId::value).toList(),
                             UnlistedObservers.MAX)
                     .limited();
+        }
+    }
+
+    /** This leader has proposed the same voters with other priorities. */
+    record PrioritiesChanged(List<Member> voters) implements MembersNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.info(
+                    "changing the leader priorities in effect to {}. A voter with a slow disk or link has 0",
+                    voters.stream()
+                            .map(voter -> "server " + voter.id().value() + ": " + voter.priority())
+                            .toList());
+        }
+    }
+
+    /** This leader hands over to a voter with a higher priority. */
+    record VoterPreferred(NodeId successor) implements MembersNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.info(
+                    "handing the leadership to server {}, which has a higher synod.priority and is in sync",
+                    successor.value());
         }
     }
 

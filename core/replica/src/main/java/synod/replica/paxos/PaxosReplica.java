@@ -195,6 +195,12 @@ public final class PaxosReplica implements Node {
         contact.onTick(now);
         fetch.onTick(now);
         members.onTick(now);
+        members.priorities()
+                .onTick(
+                        now,
+                        applier.featureLevel(),
+                        serving.isServing() && !serving.report().isHandingOver(),
+                        voter -> reports.hasBadDisk(now, voter));
         divergence.onTick(now);
         peers.onTick(now);
         boolean isOvertaken = split.review(now);

@@ -105,7 +105,8 @@ final class PeerRouter {
             case PeerMessage.ChangeMembers change -> members.onQuestion(now, from, change);
             case PeerMessage.MembersAnswer answer -> members.onAnswer(now, answer);
             case PeerMessage.ListedServers listed -> members.onListed(from, listed);
-            case PeerMessage.Transfer transfer -> log.transfer(now, transfer.to());
+            case PeerMessage.Transfer transfer -> members.priorities().transfer(now, transfer.to());
+            case PeerMessage.Priority priority -> members.priorities().onMessage(now, from, priority.message());
             // ServerIdentity and the links take these before the node.
             case PeerMessage.CopyReport _, PeerMessage.ForeignVoter _, PeerMessage.Ports _ -> {}
             case PeerMessage.Overtaken report -> split.onReport(now, from, report);

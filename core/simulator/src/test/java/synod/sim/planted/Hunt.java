@@ -20,6 +20,7 @@ import synod.sim.world.all.WorldShape;
 import synod.sim.world.conditions.BadDays;
 import synod.sim.world.conditions.DiskScripts;
 import synod.sim.world.conditions.LastingFaultScripts;
+import synod.sim.world.conditions.PriorityScripts;
 import synod.sim.world.durability.PowerLosses;
 import synod.sim.world.guarantees.ClientScripts;
 import synod.sim.world.guarantees.CongestionScript;
@@ -93,6 +94,13 @@ public final class Hunt {
     /** Simulates whole servers on long links and slow disks. Returns the first error, or null. */
     public static @Nullable String conditions(long seed) {
         return BadDays.run(seed, 0, null).failure();
+    }
+
+    /** Runs the scripts of leader priorities, up to the first that fails. */
+    public static @Nullable String priorities(long seed) {
+        String failure = PriorityScripts.flapping(seed);
+        failure = failure != null ? failure : PriorityScripts.operatorTransfer(seed);
+        return failure != null ? failure : PriorityScripts.slowLink(seed);
     }
 
     /** Runs the script of a follower with a full disk. */

@@ -39,6 +39,7 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("upgrade", UpgradePlantedBugTest.bugs().toList()),
                 new BugList("memory", MemoryPlantedBugTest.bugs().toList()),
                 new BugList("blockedWrite", List.of(MemoryPlantedBugTest.ofBlockedWrite())),
+                new BugList("priorities", PriorityPlantedBugTest.bugs().toList()),
                 new BugList("conditions", ConditionsPlantedBugTest.bugs().toList()),
                 new BugList("locks", LockPlantedBugTest.bugs().toList()),
                 new BugList("mirrors", MirrorPlantedBugTest.bugs().toList()),

@@ -10,6 +10,7 @@ import synod.kernel.JsonPart;
  * The members of an ensemble, as one server reports them.
  *
  * @param leader the number of the leader, or null
+ * @param isLeaderKept true if an operator has chosen the leader against the priorities
  * @param version changes with the members
  * @param awaited the event that an open change waits for; null without such a change
  * @param changeSeconds the age of that change
@@ -18,6 +19,7 @@ import synod.kernel.JsonPart;
  */
 record MemberStatus(
         @Nullable Long leader,
+        boolean isLeaderKept,
         @Nullable Long version,
         @Nullable String awaited,
         @Nullable Long changeSeconds,
@@ -29,6 +31,7 @@ record MemberStatus(
      *
      * @param role {@code voter}, {@code observer}, {@code learner} for a server that comes or leaves, or {@code none}
      * @param line its server line without the number; null if it has none
+     * @param priority its leader priority, followed by the one in effect if they differ
      * @param isLeaving true if it was removed, and still gets the log
      * @param behind the number of slots that it lacks; null if it is unknown
      * @param release the version of its software; null if it is unknown
@@ -42,6 +45,7 @@ record MemberStatus(
             long id,
             String role,
             @Nullable String line,
+            String priority,
             boolean isConnected,
             boolean isLeader,
             boolean isLeaving,
@@ -95,6 +99,7 @@ record MemberStatus(
                 answer.at("servers").list().stream().map(MemberStatus::server).toList();
         return new MemberStatus(
                 answer.numberOrNull("leader"),
+                answer.flag("is_leader_kept"),
                 answer.numberOrNull("version"),
                 answer.textOrNull("change_waits_for"),
                 answer.numberOrNull("change_seconds"),
@@ -113,6 +118,9 @@ record MemberStatus(
                 id,
                 role,
                 fields.textOrNull("line"),
+                priority(
+                        fields.at("priority").number(0),
+                        fields.at("priority_in_effect").number(0)),
                 fields.flag("is_connected"),
                 fields.flag("is_leader"),
                 fields.flag("is_leaving"),
@@ -123,6 +131,10 @@ record MemberStatus(
                 fields.flag("is_in_sync") ? null : trouble(fields.textOrNull("state")),
                 fields.flag("has_new_file"),
                 fields.at("file").texts());
+    }
+
+    private static String priority(long configured, long inEffect) {
+        return configured + (configured == inEffect ? "" : " (" + inEffect + " in effect)");
     }
 
     private static @Nullable String trouble(@Nullable String state) {

@@ -110,15 +110,19 @@ public final class MemberVerb {
     }
 
     private void print(MemberStatus status) {
-        out().println("SERVER  ROLE      STATE              BEHIND  RELEASE         ADDRESS");
+        boolean hasPriorities =
+                status.servers().stream().anyMatch(server -> !server.priority().equals("0"));
+        out().println("SERVER  ROLE      STATE              BEHIND  RELEASE         "
+                + (hasPriorities ? "PRIORITY           " : "") + "ADDRESS");
         for (MemberStatus.Server server : status.servers()) {
             out().printf(
-                            "%-8d%-10s%-19s%-8s%-16s%s%n",
+                            "%-8d%-10s%-19s%-8s%-16s%s%s%n",
                             server.id(),
                             server.role(),
                             server.state(status.leader() != null),
                             server.behind() == null ? "-" : server.behind(),
                             server.release() == null ? "-" : server.release(),
+                            hasPriorities ? "%-19s".formatted(server.priority()) : "",
                             server.line() == null ? "-" : server.line());
         }
         List<Long> voters = status.voters();
@@ -129,6 +133,9 @@ public final class MemberVerb {
                 + (left < 0 ? "There is none now." : "May fail now: " + left + "."));
         if (status.leader() == null) {
             out().println("This server knows no leader, so it takes no writes. Run synod doctor.");
+        }
+        if (status.isLeaderKept()) {
+            out().println("An operator has chosen the leader, so it stays although a voter has a higher priority.");
         }
         if (status.change() != null) {
             out().println(status.change());
@@ -232,6 +239,11 @@ public final class MemberVerb {
             }
             Long former = before.leader();
             if (id != null && id.equals(former)) {
+                if (before.servers().stream()
+                        .anyMatch(voter -> !voter.priority().equals("0"))) {
+                    // The leader then stays, although another voter may have a higher priority.
+                    client.run("member_transfer", Map.of("to", id.toString()));
+                }
                 out().println(isJson ? client.json("members") : "Server " + id + " leads already.");
                 return 0;
             }

@@ -116,6 +116,11 @@ final class DoctorRoute implements OpenFeature {
                 latestLoad = load();
                 ServerList servers = node.servers();
                 DoctorReport access = access().plus(HistoryChecks.of(history.get()))
+                        .plus(PriorityChecks.of(
+                                node.replica(),
+                                node.self(),
+                                configuration.values().changed().stream()
+                                        .anyMatch(line -> line.startsWith("synod.priority="))))
                         .plus(EnsembleChecks.ofIdentity(node.identity()))
                         .plus(EnsembleChecks.ofDivergence(node.divergence()));
                 thread.execute(() -> examine(process, servers, access));

@@ -27,6 +27,8 @@ public enum FindingKind {
     DOUBTFUL_SETTING(CheckArea.CONFIGURATION, false, "The server starts, but it logs this as a warning."),
     EVEN_VOTERS(CheckArea.CONFIGURATION, false, "The last voter makes the quorum larger and adds no fault tolerance."),
     SHARED_HOST(CheckArea.CONFIGURATION, false, "One failure of this machine stops several voters."),
+    PRIORITY_IGNORED(CheckArea.CONFIGURATION, false, "Any voter can stay the leader."),
+    LEADER_NOT_PREFERRED(CheckArea.CONFIGURATION, false, "Writes may take longer than with the preferred leader."),
     SHARED_ZONE(CheckArea.CONFIGURATION, false, "The ensemble has no quorum if this zone fails."),
     DIFFERENT_SETTING(
             CheckArea.CONFIGURATION,

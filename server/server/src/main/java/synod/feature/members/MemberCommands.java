@@ -143,6 +143,7 @@ final class MemberCommands {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         NodeId leader = status == null ? null : status.leader();
         fields.put("leader", leader == null ? null : leader.value());
+        fields.put("is_leader_kept", members != null && members.priorities().isLeaderKept(System.nanoTime()));
         MemberChanges.OpenChange open = members == null ? null : members.openChange(System.nanoTime());
         fields.put("version", members == null ? 0 : members.version());
         fields.put(
@@ -180,6 +181,8 @@ final class MemberCommands {
         fields.put("id", id.value());
         fields.put("role", role(id, membership, line));
         fields.put("line", line == null ? null : line.value());
+        fields.put("priority", members == null ? 0 : members.priorities().configured(System.nanoTime(), id));
+        fields.put("priority_in_effect", membership.priorityOf(id));
         fields.put("is_connected", isHere);
         fields.put("is_leaving", members != null && members.isLeaving(id));
         fields.put("is_leader", status != null && id.equals(status.leader()));

@@ -32,7 +32,10 @@ final class ZnodeKeys {
             "consistency of reads. `local`: as in ZooKeeper. `lease` and `quorum`: linearizable; `quorum` does"
                     + " not depend on clocks");
     private static final Key<String> ZONE = Key.text(
-            "synod.availabilityZone", "", "zone of this server. ClickHouse can prefer the servers of its own zone");
+                    "synod.availabilityZone",
+                    "",
+                    "zone of this server. ClickHouse can prefer the servers of its own zone")
+            .defaultIs("synod.zone");
     private static final Key<Boolean> EXACT_CODES = Key.flag(
             "synod.exactErrorCodes",
             false,
@@ -163,10 +166,11 @@ final class ZnodeKeys {
                         + String.join(", ", known.keySet()));
             }
         }
+        PropertiesText.Entry failureZone = values.find("synod.zone");
         return new ProtocolOptions(
                 values.get(EXACT_CODES),
                 values.get(KEEPALIVES),
-                values.get(ZONE),
+                values.get(ZONE, failureZone == null ? "" : failureZone.value()),
                 disabled,
                 gateway.maxFrameBytes(),
                 gateway.maxBatchBytes(),

@@ -45,6 +45,7 @@ public final class PeerCodec {
     private static final int OVERTAKEN = 127;
     private static final int FOREIGN_VOTER = 128;
     private static final int PORTS = 129;
+    private static final int PRIORITY = 130;
 
     /** The index is the number on the wire. */
     private static final List<PeerState> STATES = List.of(
@@ -120,7 +121,13 @@ public final class PeerCodec {
             case PeerMessage.ServerReport report -> write(report, out);
             case PeerMessage.SwitchReport report -> write(report, out);
             case PeerMessage.Transfer transfer -> write(transfer, out);
+            case PeerMessage.Priority priority -> write(priority, out);
         }
+    }
+
+    private static void write(PeerMessage.Priority priority, ByteWriter out) {
+        out.writeByte(PRIORITY);
+        priority.message().encode(out);
     }
 
     private static void write(PeerMessage.Transfer transfer, ByteWriter out) {
@@ -347,6 +354,7 @@ public final class PeerCodec {
             case OVERTAKEN -> decodeOvertaken(in);
             case FOREIGN_VOTER -> new PeerMessage.ForeignVoter(Fields.readNode(in), Fields.readFlag(in));
             case PORTS -> decodePorts(in);
+            case PRIORITY -> new PeerMessage.Priority(PriorityMessage.decode(in));
             case LEADER_MISSED -> new PeerMessage.LeaderMissed();
             case SEND_AGAIN -> new PeerMessage.SendAgain();
             case FINISH_UPGRADE -> new PeerMessage.FinishUpgrade();

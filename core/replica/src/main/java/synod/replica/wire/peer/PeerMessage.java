@@ -295,4 +295,7 @@ public sealed interface PeerMessage {
         /** The length of a key. */
         public static final int KEY_BYTES = 32;
     }
+
+    /** A message about leader priorities. Only at the seventh feature level. */
+    record Priority(PriorityMessage message) implements PeerMessage {}
 }

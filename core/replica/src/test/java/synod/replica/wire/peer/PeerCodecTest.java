@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import synod.kernel.ByteReader;
@@ -210,6 +211,13 @@ class PeerCodecTest {
         all.add(new PeerMessage.CopyReport(7, 9, true, false, true));
         all.add(new PeerMessage.Overtaken(NodeId.of(3), 7, true, false));
         all.add(new PeerMessage.ForeignVoter(NodeId.of(3), true));
+        Stream.of(
+                        new PriorityMessage.Offer(7, true, false),
+                        new PriorityMessage.Ping(-5),
+                        new PriorityMessage.Pong(-5),
+                        new PriorityMessage.Preferred(NodeId.of(2)),
+                        new PriorityMessage.Chosen())
+                .forEach(message -> all.add(new PeerMessage.Priority(message)));
         all.add(new PeerMessage.Ports(65_535, true, 0, Bytes.wrap(new byte[PeerMessage.Ports.KEY_BYTES])));
         all.add(new PeerMessage.FinishUpgrade());
         all.add(new PeerMessage.SilentSessions(
