@@ -42,7 +42,10 @@ public final class CliTrainingRun {
             // There is no lock service. The attempt to connect loads most classes of its client.
             Main.run("locks", "--locks", "127.0.0.1:1", "--connect-timeout", "0.2");
             Main.run("get", "--help");
+            Main.run("--help");
             Main.run("--version");
+            // This loads the classes of all other commands and their options.
+            Main.line(Verbs.ALL);
         }
     }
 
