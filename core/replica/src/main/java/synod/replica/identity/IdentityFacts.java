@@ -11,6 +11,7 @@ import synod.replica.Services;
  * @param isOutnumbered true if the voters of the own ensemble are no quorum of the file
  * @param awaitsAnswers true at the start of an outnumbered server, until the voters in its file have answered or are overdue
  * @param hasRunAlone true at the start of a server that was an ensemble of one, and now lists other voters
+ * @param isOutvoted true if a working quorum has a conflicting history, and can replace this server. The node has ended then
  */
 record IdentityFacts(
         Quorum quorum,
@@ -21,7 +22,11 @@ record IdentityFacts(
         Services.Use use,
         boolean isOutnumbered,
         boolean awaitsAnswers,
-        boolean hasRunAlone) {
+        boolean hasRunAlone,
+        boolean isOutvoted) {
+    /** The facts after a node was outvoted. Nothing else is known without the node. */
+    static final IdentityFacts OUTVOTED = new IdentityFacts(
+            Quorum.NONE, LaterTimeline.NONE, false, false, Rival.NONE, Services.Use.HOLDS_DATA, false, false, false, true);
 
     /** The quorum of the own log. */
     enum Quorum {

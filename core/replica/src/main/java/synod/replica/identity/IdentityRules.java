@@ -24,7 +24,8 @@ final class IdentityRules {
             return new Decision(state, null);
         }
         IdentityState stop = state.isRecorded() ? state : stopOf(facts);
-        Cause replacement = isReplaced(state, facts) ? Cause.OUTRANKED : null;
+        Cause cause = facts.isOutvoted() ? Cause.DIVERGED : Cause.OUTRANKED;
+        Cause replacement = isReplaced(state, facts) ? cause : null;
         if (stop != null) {
             return new Decision(stop, replacement);
         }
@@ -38,7 +39,7 @@ final class IdentityRules {
     private static boolean isReplaced(IdentityState state, IdentityFacts facts) {
         // A stopped sole voter still leads its own log, but nobody depends on it.
         boolean isNeeded = facts.quorum() == Quorum.WORKING && !state.isRecorded();
-        return !isNeeded && (facts.hasConsent() || facts.later() == LaterTimeline.REPLACING);
+        return !isNeeded && (facts.hasConsent() || facts.later() == LaterTimeline.REPLACING || facts.isOutvoted());
     }
 
     private static @Nullable IdentityState stopOf(IdentityFacts facts) {

@@ -209,6 +209,19 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         }
     }
 
+    /**
+     * A node has ended with a {@link synod.replica.log.DivergedException}.
+     *
+     * @param identity null for a node without one, such as one with ZAB. Nothing else questions its data
+     */
+    public static void onOutvoted(@Nullable ServerIdentity identity, Supervisor supervisor, String reason) {
+        IdentityState state = identity == null ? IdentityState.ACTIVE : identity.state;
+        StartStep.Cause cause = IdentityRules.decide(state, IdentityFacts.OUTVOTED).quarantine();
+        if (cause != null) {
+            supervisor.stopFor(new StartStep.Quarantine(cause, reason));
+        }
+    }
+
     /** The node has ended for good, or has left its protocol. */
     public void stop() {
         state = state.become(IdentityState.STOPPING);
@@ -294,7 +307,8 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
                 mayHoldData ? Services.Use.HOLDS_DATA : host.use(),
                 foreign.isOutnumbered(node),
                 foreign.awaitsAnswers(),
-                foreign.hasRunAlone());
+                foreign.hasRunAlone(),
+                false);
     }
 
     private void enter(IdentityState next) {

@@ -51,7 +51,7 @@ final class IdentityRulesAllCasesTest {
             for (LaterTimeline later : LaterTimeline.values()) {
                 for (Rival rival : Rival.values()) {
                     for (Use use : Use.values()) {
-                        for (int bits = 0; bits < 32; bits++) {
+                        for (int bits = 0; bits < 64; bits++) {
                             all.add(new IdentityFacts(
                                     quorum,
                                     later,
@@ -61,7 +61,8 @@ final class IdentityRulesAllCasesTest {
                                     use,
                                     (bits & 4) != 0,
                                     (bits & 8) != 0,
-                                    (bits & 16) != 0));
+                                    (bits & 16) != 0,
+                                    (bits & 32) != 0));
                         }
                     }
                 }
@@ -82,7 +83,15 @@ final class IdentityRulesAllCasesTest {
     void clientsDataGoesOnlyForAQuorumOrAConsent() {
         assertImplies(
                 each -> each.quarantine != null && each.facts.use() == Use.HOLDS_DATA,
-                each -> each.facts.later() == LaterTimeline.REPLACING || each.facts.hasConsent());
+                each -> each.facts.later() == LaterTimeline.REPLACING || each.facts.isOutvoted() || each.facts.hasConsent());
+    }
+
+    @Test
+    void outvotedServerGivesUpItsDataUnlessItStopsAlready() {
+        for (IdentityState state : IdentityState.values()) {
+            assertThat(IdentityRules.decide(state, IdentityFacts.OUTVOTED).quarantine())
+                    .isEqualTo(state == IdentityState.STOPPING ? null : Cause.DIVERGED);
+        }
     }
 
     @Test

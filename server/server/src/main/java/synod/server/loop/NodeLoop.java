@@ -18,7 +18,7 @@ import synod.kernel.Note;
 import synod.replica.Node;
 import synod.replica.Status;
 import synod.replica.disk.SnapshotEvents;
-import synod.replica.identity.StartStep;
+import synod.replica.identity.ServerIdentity;
 import synod.replica.identity.Supervisor;
 import synod.replica.log.CloseReason;
 import synod.replica.log.DivergedException;
@@ -105,6 +105,12 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
 
     /** Returns the port of a new node for its mirrors; null if it can have none. */
     abstract @Nullable MirrorPort openMirrors();
+
+    /** Returns the identity of this server; null if its protocol has none, or it runs alone. */
+    @Nullable
+    ServerIdentity identity() {
+        return null;
+    }
 
     /** Reacts to a note that concerns only this protocol. */
     void onNote(Note note) {}
@@ -219,8 +225,7 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
             process.blackBox.accept(orders.lastEvents());
         }
         if (failure instanceof DivergedException) {
-            process.supervisor.stopFor(
-                    new StartStep.Quarantine(StartStep.Cause.DIVERGED, String.valueOf(failure.getMessage())));
+            ServerIdentity.onOutvoted(identity(), process.supervisor, String.valueOf(failure.getMessage()));
         } else {
             process.fatalExit.stopAfter(failure);
         }

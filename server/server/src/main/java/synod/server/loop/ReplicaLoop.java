@@ -58,6 +58,12 @@ final class ReplicaLoop extends NodeLoop<PaxosReplica> implements ServerIdentity
     }
 
     @Override
+    @Nullable
+    ServerIdentity identity() {
+        return identity;
+    }
+
+    @Override
     void onInstalled() {
         PaxosReplica node = current();
         if (identity != null && node != null) {

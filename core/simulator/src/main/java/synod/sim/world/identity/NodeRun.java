@@ -263,7 +263,7 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
 
     @Override
     public void onDiverged(SimServer diverged, String why) {
-        supervisor.stopFor(new StartStep.Quarantine(StartStep.Cause.DIVERGED, why));
+        ServerIdentity.onOutvoted(identity, supervisor, why);
     }
 
     // ---- the way to the peers
