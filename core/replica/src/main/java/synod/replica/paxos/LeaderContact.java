@@ -67,8 +67,9 @@ final class LeaderContact {
         barrier.await(then);
     }
 
-    /** Answers the reads whose barriers the applied state has passed. Due after each input of the log. */
-    void releaseReads() {
+    /** Applies the serving rules, and then answers the reads whose barriers the applied state has passed. Due after each input of the log. */
+    void settle(long now) {
+        serving.settle(now);
         reports.release();
         barriers.release(readable, beginServing);
     }

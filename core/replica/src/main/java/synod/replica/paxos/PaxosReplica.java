@@ -121,21 +121,25 @@ public final class PaxosReplica implements Node {
     /** A peer has sent a message. */
     public void onPeerMessage(NodeId from, PeerMessage message) {
         peers.onMessage(now, from, message);
+        settle();
     }
 
     /** A part of a long message of a peer has arrived. */
     public void onPeerBytes(NodeId from) {
         peers.onBytes(now, from);
+        settle();
     }
 
     /** There is a link to a peer, whose release supports these feature levels. {@link #accepts} is true for them. */
     public void onLinkUp(NodeId peer, LevelRange supported) {
         peers.onLinkUp(now, peer, supported);
+        settle();
     }
 
     /** A peer has answered at its address. One of the two may refuse the link. */
     public void onAnswered(NodeId peer) {
         peers.onAnswered(now, peer);
+        settle();
     }
 
     /** Returns true if this server is a voter that has its promises. */
@@ -165,6 +169,11 @@ public final class PaxosReplica implements Node {
         }
     }
 
+    /** Ends each input that can reach the log. */
+    private void settle() {
+        contact.settle(now);
+    }
+
     /** The lock service and the changes of the members need only a leader, which each side of a split brain has. */
     private void holdServices() {
         sides.onHeld(isHeld || wasOvertaken);
@@ -174,6 +183,7 @@ public final class PaxosReplica implements Node {
     /** The link to a peer was lost. */
     public void onLinkDown(NodeId peer) {
         peers.onLinkDown(now, peer);
+        settle();
     }
 
     @Override
@@ -190,7 +200,7 @@ public final class PaxosReplica implements Node {
     public void onTick(long coin) {
         followUp.onTick(now, applier.appliedSlot());
         log.step(now, new Event.Tick(coin));
-        contact.releaseReads();
+        settle();
         advanceTimers();
         contact.onTick(now);
         fetch.onTick(now);
@@ -215,30 +225,31 @@ public final class PaxosReplica implements Node {
         sides.onTick(log.liveness(now).isFollowed(), log.liveness(now).isLeaderWorking());
         front.clients().endAbandonedSessions(log.liveness(now).isLeaderWorking());
         batches.onTick(now);
+        settle();
     }
 
     @Override
     public void onDurable(long position) {
         log.onDurable(now, position);
-        contact.releaseReads();
+        settle();
     }
 
     @Override
     public void onWritten(long position) {
         log.onWritten(now, position);
-        contact.releaseReads();
+        settle();
     }
 
     @Override
     public void onJournalFull() {
         log.onJournalFull(now);
-        contact.releaseReads();
+        settle();
     }
 
     /** Takes the last measurement of the disks. Without free space, this server no longer counts among those that can replace another. */
     public void onSpace(boolean isGone) {
         log.onSpace(now, isGone);
-        contact.releaseReads();
+        settle();
     }
 
     @Override
@@ -261,13 +272,13 @@ public final class PaxosReplica implements Node {
         snapshots.onSaved(slot);
         admission.onSnapshotSaved(now - snapshots.begunAt());
         log.onSnapshotSaved(now, slot, snapshots.lastBytes());
-        contact.releaseReads();
+        settle();
     }
 
     @Override
     public void onSnapshotAbandoned() {
         snapshots.onAbandoned(now);
-        contact.releaseReads();
+        settle();
     }
 
     /**
@@ -283,7 +294,7 @@ public final class PaxosReplica implements Node {
     /** Chosen values were read from the journal. The list ends before the first value that is unreadable. */
     public void onJournalRead(NodeId reader, long firstSlot, List<Entry> entries) {
         log.onJournalRead(now, reader, firstSlot, entries);
-        contact.releaseReads();
+        settle();
     }
 
     /**
@@ -294,6 +305,7 @@ public final class PaxosReplica implements Node {
      */
     public void onSnapshotChunkStored(long slot, long nextOffset, boolean complete) {
         fetch.onStored(slot, nextOffset, complete, now);
+        settle();
     }
 
     @Override
@@ -303,12 +315,14 @@ public final class PaxosReplica implements Node {
         if (divergence.isFound()) {
             return;
         }
-        serving.stopIfAbandoned(now);
+        // Clients and the members have had inputs that did not pass through this class.
+        settle();
+        serving.endOfBatch(now);
         admission.release();
         outgoing.seal(applier.appliedBatches(), batches::send);
         contact.endOfBatch(now);
         log.run(now);
-        contact.releaseReads();
+        settle();
         proposer.endOfBatch(now, wallMillis, snapshots.isFull());
         batches.endOfBatch(now);
         if (!divergence.awaitsCopy()) {
@@ -338,12 +352,13 @@ public final class PaxosReplica implements Node {
     /** Proposes other members, if this server leads. Every new voter must be an observer that has caught up. */
     public void changeMembership(Membership membership) {
         log.changeMembership(now, membership, ChangeMode.PROPOSE);
+        settle();
     }
 
     /** Proposes other members, if this server leads, and if a quorum of the new voters has caught up. */
     public void changeMembershipWithQuorum(Membership membership) {
         log.changeMembership(now, membership, ChangeMode.PROPOSE_WITH_QUORUM);
-        contact.releaseReads();
+        settle();
     }
 
     @Override
@@ -371,8 +386,8 @@ public final class PaxosReplica implements Node {
         serving.handOver();
         if (log.membership().voters().size() > 1) {
             log.transfer(now, null);
-            contact.releaseReads();
         }
+        settle();
     }
 
     @Override

@@ -78,10 +78,7 @@ final class PeerRouter {
             return;
         }
         switch (message) {
-            case PeerMessage.Paxos paxos -> {
-                log.onMessage(now, from, paxos);
-                contact.releaseReads();
-            }
+            case PeerMessage.Paxos paxos -> log.onMessage(now, from, paxos);
             case PeerMessage.Submit submit -> batches.onSubmit(from, submit.requestBatch());
             case PeerMessage.Barrier barrier -> onBarrier(from, barrier.token(), Confirmation.LEASE);
             case PeerMessage.QuorumBarrier barrier -> onQuorumBarrier(from, barrier);
@@ -89,7 +86,6 @@ final class PeerRouter {
             case PeerMessage.Touches touches -> onTouches(now, from, touches.sessions());
             case PeerMessage.Progress progress -> {
                 log.onProgress(now, from, progress);
-                contact.releaseReads();
                 members.onProgress(now, from, progress);
             }
             case PeerMessage.SendAgain _ -> {
@@ -208,7 +204,6 @@ final class PeerRouter {
         levels.onLinkUp(peer, supported);
         members.onLinkUp(peer);
         log.step(now, new Event.LinkUp(peer));
-        contact.releaseReads();
         if (peer.equals(log.leader())) {
             contact.onLeaderReachable(now);
         }
@@ -230,7 +225,6 @@ final class PeerRouter {
         fetch.onLinkDown(peer);
         contact.onLinkDown(peer);
         log.step(now, new Event.LinkDown(peer));
-        contact.releaseReads();
     }
 
     /** Answers a request for a piece of a snapshot, which the disk has read now. */

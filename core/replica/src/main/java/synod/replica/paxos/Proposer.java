@@ -1,5 +1,6 @@
 package synod.replica.paxos;
 
+import java.util.function.LongConsumer;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.multipaxos.Event;
@@ -19,7 +20,7 @@ final class Proposer {
     private final LevelSchedule levels;
     private final BatchRouter batches;
     private final LogSwitcher switcher;
-    private final Runnable afterEach;
+    private final LongConsumer afterEach;
     private final CommandWindow inFlight;
     private final EarlyCommands early;
     private boolean isLevelNew;
@@ -27,7 +28,7 @@ final class Proposer {
     /** The time of the last {@link #endOfBatch}. */
     private long checkedAt;
 
-    /** @param afterEach runs after each proposal, which may have been applied at once */
+    /** @param afterEach takes the time after each proposal, which may have been applied at once */
     Proposer(
             LogSettings settings,
             PaxosLog log,
@@ -36,7 +37,7 @@ final class Proposer {
             BatchRouter batches,
             LogSwitcher switcher,
             EarlyCommands early,
-            Runnable afterEach) {
+            LongConsumer afterEach) {
         this.inFlight = new CommandWindow(settings);
         this.early = early;
         this.log = log;
@@ -141,6 +142,6 @@ final class Proposer {
     private void propose(long now, Bytes command) {
         inFlight.onProposed(now, command.length());
         log.step(now, new Event.Propose(command, early.onProposed(applier.featureLevel())));
-        afterEach.run();
+        afterEach.accept(now);
     }
 }

@@ -300,7 +300,7 @@ public final class ReplicaStart implements DiskReader {
                     batches,
                     barriers,
                     contact,
-                    new Proposer(settings.log(), log, applier, levels, batches, switcher, early, contact::releaseReads),
+                    new Proposer(settings.log(), log, applier, levels, batches, switcher, early, contact::settle),
                     front,
                     sides,
                     serving,

@@ -199,17 +199,20 @@ final class ServingMonitor {
         return (isCounting || isStalled) && !isRemoved ? checkedAtNanos + checkNanos : Long.MAX_VALUE;
     }
 
-    /** Stops serving as soon as the messages of a batch suggest that the others have left this history. It does not wait for {@link #check}. */
-    void stopIfAbandoned(long now) {
+    /** Applies the rules after an input. A sign that the others have left this history does not wait for the next {@link #check}. */
+    void settle(long now) {
         // The others do not give up a connected server after a shorter pause.
         if (now - lastBatchNanos >= settings.paxos().silenceNanos()) {
             doubtsQuorumUntil = now + settings.paxos().longestSilenceNanos();
         }
-        lastBatchNanos = now;
         if (history != History.OVERTAKEN && mayBeAbandoned(now)) {
             history = History.OVERTAKEN;
-            apply(Change.NONE);
         }
+        apply(Change.NONE);
+    }
+
+    void endOfBatch(long now) {
+        lastBatchNanos = now;
     }
 
     /** After a pause, one member with another history is enough, because the rest of its quorum may be out of reach. */
