@@ -24,7 +24,6 @@ final class Divergence {
     private final PaxosLog log;
     private final LogApplier applier;
     private final ServingMonitor serving;
-    private final LeaderContact contact;
     private final Set<NodeId> linked;
     private long probeAt = Long.MIN_VALUE;
     private boolean isFound;
@@ -39,7 +38,6 @@ final class Divergence {
             PaxosLog log,
             LogApplier applier,
             ServingMonitor serving,
-            LeaderContact contact,
             Set<NodeId> linked) {
         this.linked = linked;
         this.digests = new DigestComparison(settings.self(), settings.log(), ports, ports::note);
@@ -47,7 +45,6 @@ final class Divergence {
         this.log = log;
         this.applier = applier;
         this.serving = serving;
-        this.contact = contact;
     }
 
     /** An earlier replica of this disk had a wrong state. */
@@ -136,7 +133,6 @@ final class Divergence {
                 ports.markWrongState(0);
                 ports.note(new LogNote.Repair(LogNote.RepairStep.DONE));
                 serving.onTrust(Trust.TRUSTED);
-                contact.onLeaderReachable(now);
             }
         }
     }

@@ -52,12 +52,16 @@ final class LeaderContact {
 
     /** The state is as new as the ensemble's was. Below the served level, {@link LogDelivery} asks again after the raise. */
     private void beginServing() {
-        if (applier.featureLevel() >= levels.lowestServed()) {
+        if (isLevelServed()) {
             serving.onCaughtUp();
         } else {
             serving.postpone();
             peers.note(new LogNote.LevelAwaited(applier.featureLevel()));
         }
+    }
+
+    private boolean isLevelServed() {
+        return applier.featureLevel() != FeatureLevel.NONE && applier.featureLevel() >= levels.lowestServed();
     }
 
     /** See {@link synod.replica.Node#sync}. */
@@ -72,6 +76,9 @@ final class LeaderContact {
         serving.settle(now);
         reports.release();
         barriers.release(readable, beginServing);
+        if (isLevelServed() && serving.mustAskLeader(now)) {
+            onLeaderReachable(now);
+        }
     }
 
     /** A leader is known, is reachable again, or asks: sends everything that may not have reached it. */

@@ -159,9 +159,7 @@ final class LogDelivery {
     /** The peers have forgotten the slots that this server needs; {@code from} has a snapshot. */
     void onSnapshotNeeded(NodeId from) {
         fetch.begin(from, now.getAsLong());
-        if (serving.onSnapshotNeeded()) {
-            contact.onLeaderReachable(now.getAsLong());
-        }
+        serving.onSnapshotNeeded();
     }
 
     /** A peer needs a newer snapshot than this server has. */

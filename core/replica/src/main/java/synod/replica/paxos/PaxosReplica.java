@@ -164,9 +164,7 @@ public final class PaxosReplica implements Node {
         isHeld = isNowHeld;
         serving.onHeld(isHeld);
         holdServices();
-        if (!isHeld && log.leader() != null) {
-            contact.onLeaderReachable(now);
-        }
+        settle();
     }
 
     /** Ends each input that can reach the log. */

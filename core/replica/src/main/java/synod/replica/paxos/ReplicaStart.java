@@ -285,7 +285,7 @@ public final class ReplicaStart implements DiskReader {
             LogSwitcher switcher = new LogSwitcher(self, diskId, wayBack, ports, log, applier, host);
             EarlyCommands early = new EarlyCommands(durability, new PlainWrites(front.state()));
             SnapshotFetch fetch = new SnapshotFetch(settings.snapshots(), ports, ports, ports::note);
-            Divergence divergence = new Divergence(settings, ports, log, applier, serving, contact, linked);
+            Divergence divergence = new Divergence(settings, ports, log, applier, serving, linked);
             if (wrongSlot > 0) {
                 fetch.refuseBefore(wrongSlot);
                 divergence.repairWith(

@@ -52,10 +52,14 @@ final class ServingMonitor {
     private Trust trust = Trust.TRUSTED;
     private History history = History.MATCHED;
     private boolean isRemoved;
-    private Data data = Data.LOADED;
+
+    /** Until the first check, the state may be older than the journal. */
+    private Data data = Data.REPLAYING;
+
     private Progress progress = Progress.UNCONFIRMED;
     private Disk disk = Disk.KEEPS_UP;
     private boolean isTooOld;
+    private boolean isUnheard;
 
     /** True while the leader's answer to the question how far the log is has not been applied. */
     private boolean isAsked;
@@ -121,20 +125,27 @@ final class ServingMonitor {
         apply(trust == Trust.WRONG ? Change.BARRED : Change.NONE);
     }
 
-    /** Returns true if this server has served clients, and must ask the leader again how far the log is. */
-    boolean onSnapshotNeeded() {
-        boolean wasServing = isServing();
+    void onSnapshotNeeded() {
         progress = Progress.NEEDS_SNAPSHOT;
         apply(Change.NONE);
-        return wasServing;
     }
 
     /** A leader was found. Returns true if it must be asked how far the log is before clients are served. */
     boolean onLeaderReachable() {
         missedNanos = 0;
+        isUnheard = false;
         boolean asks = !isServing() && !isAsked;
         isAsked = isAsked || asks;
         return asks;
+    }
+
+    /** Returns true if only the leader's answer is missing for this server to open, and nobody has asked for it. */
+    boolean mustAskLeader(long now) {
+        return !isServing()
+                && !isAsked
+                && log.leader() != null
+                && log.liveness(now).isInTouch()
+                && ServingRules.mayOpen(facts(Change.NONE, true));
     }
 
     /** The state is as new as the ensemble's was when this server found its leader. */
@@ -157,7 +168,7 @@ final class ServingMonitor {
      * Time has passed.
      *
      * @param isOvertaken true if this server must leave the clients to another quorum
-     * @return true if an obstacle has ended, and this server must ask the leader how far the log is
+     * @return true if this server has stopped serving, and hears its leader again
      */
     boolean check(boolean isOvertaken, long now) {
         // While the time counts, checks are due at short intervals. In a longer gap this server did not run.
@@ -173,20 +184,17 @@ final class ServingMonitor {
             return false;
         }
         boolean isInTouch = log.liveness(now).isInTouch();
-        boolean returns = wasRemoved || (isInTouch && missedNanos > 0 && !isServing());
-        returns |= measureHistory(isOvertaken, now);
+        boolean hearsLeaderAgain = isInTouch && missedNanos > 0 && !isServing() && log.leader() != null;
+        measureHistory(isOvertaken, now);
         measureData();
-        returns |= measureAge();
-        returns = (measureDisk(ranNanos) && isInTouch) || (returns && log.leader() != null);
-        apply(facts(Change.NONE, disk, Contact.RECENT, false, true));
-
-        Contact contact =
-                measureContact(isInTouch, log.liveness(now).isElecting() ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
-        apply(facts(Change.NONE, disk, contact, missedNanos >= readOnlyNanos, true));
+        isTooOld = clients.leases().isTooFarBehind();
+        measureDisk(ranNanos);
+        measureContact(isInTouch, log.liveness(now).isElecting() ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
+        apply(Change.NONE);
         if (report.state() instanceof ServingState.Draining) {
-            apply(facts(Change.NONE, disk, contact, false, clients.closeSessionless()));
+            apply(facts(Change.NONE, clients.closeSessionless()));
         }
-        return returns;
+        return hearsLeaderAgain;
     }
 
     /** Returns when {@link #check} is due. */
@@ -221,17 +229,13 @@ final class ServingMonitor {
         return matching.isOutnumbered(now) || (now < doubtsQuorumUntil && matching.hasMetDivergedMember(now));
     }
 
-    /** Returns true if a divergence has ended that has kept clients away despite a quorum. */
-    private boolean measureHistory(boolean isOvertaken, long now) {
-        boolean wasOvertaken = history == History.OVERTAKEN;
+    private void measureHistory(boolean isOvertaken, long now) {
         if (isOvertaken || mayBeAbandoned(now)) {
             history = History.OVERTAKEN;
-            return false;
+        } else {
+            boolean isDisputed = !isServing() && !log.matching().divergedMembers(now).isEmpty();
+            history = isDisputed ? History.DISPUTED : History.MATCHED;
         }
-        boolean isDisputed =
-                !isServing() && !log.matching().divergedMembers(now).isEmpty();
-        history = isDisputed ? History.DISPUTED : History.MATCHED;
-        return wasOvertaken;
     }
 
     private void measureData() {
@@ -242,39 +246,35 @@ final class ServingMonitor {
         }
     }
 
-    /** Returns true if the state is recent enough again. */
-    private boolean measureAge() {
-        boolean wasTooOld = isTooOld;
-        isTooOld = clients.leases().isTooFarBehind();
-        return wasTooOld && !isTooOld;
-    }
-
     private boolean waitsForDisk() {
         return log.status().missingSlots() > 0 && log.isDiskSlow();
     }
 
-    /** Returns true if a stall has ended that has kept clients away. */
-    private boolean measureDisk(long ranNanos) {
+    private void measureDisk(long ranNanos) {
         if (waitsForDisk()) {
             stall.onWaiting(log.chosenUpTo(), log.status().missingSlots(), ranNanos);
         } else {
             stall.end();
         }
-        Disk before = disk;
         if (log.isJournalFull()) {
             disk = stall.nanos() >= Math.min(checkNanos, settings.leaderlessNanos()) ? Disk.FULL : Disk.KEEPS_UP;
         } else {
             disk = stall.nanos() >= settings.leaderlessNanos() ? Disk.STALLED : Disk.KEEPS_UP;
         }
-        return before != Disk.KEEPS_UP && disk == Disk.KEEPS_UP;
     }
 
-    private Contact measureContact(boolean isInTouch, long ranNanos) {
+    private void measureContact(boolean isInTouch, long ranNanos) {
         NodeId leader = log.leader();
         missedNanos = isInTouch ? 0 : missedNanos + ranNanos;
-        if (leader != null && log.status().unheardNanos() >= settings.unheardNanos()) {
+        isUnheard = log.status().unheardNanos() >= settings.unheardNanos();
+        if (isUnheard && leader != null) {
             ports.note(new ReplicaNote.NotHeard(leader, log.status().unheardNanos()));
             ports.relink(leader);
+        }
+    }
+
+    private Contact contact() {
+        if (isUnheard) {
             return Contact.ONE_WAY;
         }
         return missedNanos >= settings.leaderlessNanos() ? Contact.LOST : Contact.RECENT;
@@ -282,17 +282,15 @@ final class ServingMonitor {
 
     // ---- transitions
 
-    /** Applies the rules between two checks, where the disk and the leader are not judged. */
     private void apply(Change change) {
         ServingMode before = report.state().mode();
-        apply(facts(change, Disk.KEEPS_UP, Contact.RECENT, false, true));
+        apply(facts(change, true));
         if (change != Change.NONE && report.state().mode() == before) {
             modes.accept(report.mode());
         }
     }
 
-    private ServingFacts facts(
-            Change change, Disk ofDisk, Contact contact, boolean isReadOnlyDue, boolean hasSessions) {
+    private ServingFacts facts(Change change, boolean hasSessions) {
         return new ServingFacts(
                 change,
                 isHeld,
@@ -301,9 +299,9 @@ final class ServingMonitor {
                 isRemoved,
                 data,
                 progress,
-                contact,
-                isReadOnlyDue,
-                ofDisk,
+                contact(),
+                missedNanos >= readOnlyNanos,
+                disk,
                 isTooOld,
                 hasSessions);
     }

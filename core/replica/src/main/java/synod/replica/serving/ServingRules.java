@@ -35,7 +35,7 @@ public final class ServingRules {
         if (facts.isRemoved()) {
             return state instanceof Leaving ? state : new Closed(Obstacle.REMOVED);
         }
-        if (facts.progress() == Progress.CAUGHT_UP && lapseOf(facts) == null) {
+        if (facts.progress() == Progress.CAUGHT_UP && mayOpen(facts)) {
             return new Open();
         }
         return switch (state) {
@@ -45,6 +45,11 @@ public final class ServingRules {
             case Leaving _ -> beginsReadOnly(facts) ? new ReadOnly() : state;
             case Joining _, Closed _ -> beginsReadOnly(facts) ? new ReadOnly() : withoutClients(facts);
         };
+    }
+
+    /** Returns true if a server opens as soon as it has caught up with the leader. */
+    public static boolean mayOpen(ServingFacts facts) {
+        return barOf(facts) == null && !facts.isRemoved() && lapseOf(facts) == null;
     }
 
     private static @Nullable Obstacle barOf(ServingFacts facts) {
@@ -58,14 +63,11 @@ public final class ServingRules {
     }
 
     private static @Nullable Obstacle lapseOf(ServingFacts facts) {
-        if (facts.isTooOld()) {
-            return Obstacle.TOO_OLD;
-        }
         if (facts.disk() != Disk.KEEPS_UP) {
             return Obstacle.DISK;
         }
         return switch (facts.contact()) {
-            case RECENT -> null;
+            case RECENT -> facts.isTooOld() ? Obstacle.TOO_OLD : null;
             case ONE_WAY -> Obstacle.UNHEARD;
             case LOST -> Obstacle.NO_LEADER;
         };
@@ -111,9 +113,9 @@ public final class ServingRules {
             return Obstacle.NO_DATA;
         }
         Obstacle lapse = lapseOf(facts);
-        if (lapse != null) {
-            return lapse;
+        if (facts.progress() == Progress.NEEDS_SNAPSHOT && (lapse == null || lapse == Obstacle.TOO_OLD)) {
+            return Obstacle.SNAPSHOT;
         }
-        return facts.progress() == Progress.NEEDS_SNAPSHOT ? Obstacle.SNAPSHOT : Obstacle.CATCHING_UP;
+        return lapse == null ? Obstacle.CATCHING_UP : lapse;
     }
 }
