@@ -12,7 +12,6 @@ import synod.replica.log.ServingMode;
 import synod.replica.members.MemberChanges;
 import synod.replica.serving.Obstacle;
 import synod.replica.serving.ServingFacts;
-import synod.replica.serving.ServingFacts.Change;
 import synod.replica.serving.ServingFacts.Contact;
 import synod.replica.serving.ServingFacts.Data;
 import synod.replica.serving.ServingFacts.Disk;
@@ -117,17 +116,17 @@ final class ServingMonitor {
 
     void onHeld(boolean isNowHeld) {
         isHeld = isNowHeld;
-        apply(isHeld ? Change.BARRED : Change.NONE);
+        apply();
     }
 
     void onTrust(Trust nowTrusted) {
         trust = nowTrusted;
-        apply(trust == Trust.WRONG ? Change.BARRED : Change.NONE);
+        apply();
     }
 
     void onSnapshotNeeded() {
         progress = Progress.NEEDS_SNAPSHOT;
-        apply(Change.NONE);
+        apply();
     }
 
     /** A leader was found. Returns true if it must be asked how far the log is before clients are served. */
@@ -145,7 +144,7 @@ final class ServingMonitor {
                 && !isAsked
                 && log.leader() != null
                 && log.liveness(now).isInTouch()
-                && ServingRules.mayOpen(facts(Change.NONE, true));
+                && ServingRules.mayOpen(facts(true));
     }
 
     /** The state is as new as the ensemble's was when this server found its leader. */
@@ -153,7 +152,7 @@ final class ServingMonitor {
         isAsked = false;
         isTooOld = clients.leases().isTooFarBehind();
         progress = log.leader() == null ? Progress.UNCONFIRMED : Progress.CAUGHT_UP;
-        apply(Change.NONE);
+        apply();
         progress = Progress.UNCONFIRMED;
     }
 
@@ -174,25 +173,25 @@ final class ServingMonitor {
         // While the time counts, checks are due at short intervals. In a longer gap this server did not run.
         long ranNanos = Math.min(now - checkedAtNanos, 2 * checkNanos);
         checkedAtNanos = now;
+        measureHistory(isOvertaken, now);
         boolean wasRemoved = isRemoved;
         isRemoved = members.isRemoved();
         if (isRemoved) {
             if (!wasRemoved) {
                 ports.note(new ReplicaNote.Removed());
-                apply(Change.REMOVED);
             }
+            apply();
             return false;
         }
         boolean isInTouch = log.liveness(now).isInTouch();
         boolean hearsLeaderAgain = isInTouch && missedNanos > 0 && !isServing() && log.leader() != null;
-        measureHistory(isOvertaken, now);
         measureData();
         isTooOld = clients.leases().isTooFarBehind();
         measureDisk(ranNanos);
         measureContact(isInTouch, log.liveness(now).isElecting() ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
-        apply(Change.NONE);
+        apply();
         if (report.state() instanceof ServingState.Draining) {
-            apply(facts(Change.NONE, clients.closeSessionless()));
+            apply(facts(clients.closeSessionless()));
         }
         return hearsLeaderAgain;
     }
@@ -216,7 +215,7 @@ final class ServingMonitor {
         if (history != History.OVERTAKEN && mayBeAbandoned(now)) {
             history = History.OVERTAKEN;
         }
-        apply(Change.NONE);
+        apply();
     }
 
     void endOfBatch(long now) {
@@ -282,17 +281,12 @@ final class ServingMonitor {
 
     // ---- transitions
 
-    private void apply(Change change) {
-        ServingMode before = report.state().mode();
-        apply(facts(change, true));
-        if (change != Change.NONE && report.state().mode() == before) {
-            modes.accept(report.mode());
-        }
+    private void apply() {
+        apply(facts(true));
     }
 
-    private ServingFacts facts(Change change, boolean hasSessions) {
+    private ServingFacts facts(boolean hasSessions) {
         return new ServingFacts(
-                change,
                 isHeld,
                 trust,
                 history,

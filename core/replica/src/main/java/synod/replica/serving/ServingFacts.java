@@ -10,7 +10,6 @@ package synod.replica.serving;
  * @param hasSessions false if no connection with a session is left
  */
 public record ServingFacts(
-        Change change,
         boolean isHeld,
         Trust trust,
         History history,
@@ -22,13 +21,6 @@ public record ServingFacts(
         Disk disk,
         boolean isTooOld,
         boolean hasSessions) {
-
-    /** The fact that has just changed. Between a removal and a reason to close, the later one decides. */
-    public enum Change {
-        NONE,
-        REMOVED,
-        BARRED
-    }
 
     /** The result of comparing the state with those of the other servers. */
     public enum Trust {

@@ -1,7 +1,6 @@
 package synod.replica.serving;
 
 import org.jspecify.annotations.Nullable;
-import synod.replica.serving.ServingFacts.Change;
 import synod.replica.serving.ServingFacts.Data;
 import synod.replica.serving.ServingFacts.Disk;
 import synod.replica.serving.ServingFacts.History;
@@ -25,15 +24,12 @@ public final class ServingRules {
 
     /** Returns the state after one transition. The caller repeats this until the state stays, because each transition has its effects. */
     public static ServingState next(ServingState state, ServingFacts facts) {
-        if (facts.change() == Change.REMOVED) {
-            return new Leaving();
-        }
         Obstacle bar = barOf(facts);
         if (bar != null) {
-            return state instanceof Leaving && facts.change() != Change.BARRED ? state : new Closed(bar);
+            return new Closed(bar);
         }
         if (facts.isRemoved()) {
-            return state instanceof Leaving ? state : new Closed(Obstacle.REMOVED);
+            return new Leaving();
         }
         if (facts.progress() == Progress.CAUGHT_UP && mayOpen(facts)) {
             return new Open();
