@@ -55,11 +55,11 @@ public sealed interface ServingState {
         return switch (next) {
             case Open _, Leaving _, Closed _ -> true;
             // Only these have clients that can write.
-            case Draining _ -> this instanceof Open || this instanceof Draining;
+            case Draining _ -> this instanceof Open || this instanceof Draining || this instanceof Leaving;
             // Each client decides for itself whether it accepts a read-only server, so all have to connect again.
-            case ReadOnly _ -> mode() == ServingMode.NONE || this instanceof Leaving;
-            // No server closes a connection without an obstacle.
-            case Joining _ -> this instanceof Closed || this instanceof Draining;
+            case ReadOnly _ -> mode() == ServingMode.NONE;
+            // A server that takes new clients stops only for an obstacle.
+            case Joining _ -> !(this instanceof Open || this instanceof ReadOnly);
         };
     }
 
