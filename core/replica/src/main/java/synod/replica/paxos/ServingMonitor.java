@@ -232,8 +232,7 @@ final class ServingMonitor {
         if (isOvertaken || mayBeAbandoned(now)) {
             history = History.OVERTAKEN;
         } else {
-            boolean isDisputed = !isServing() && !log.matching().divergedMembers(now).isEmpty();
-            history = isDisputed ? History.DISPUTED : History.MATCHED;
+            history = log.matching().divergedMembers(now).isEmpty() ? History.MATCHED : History.DISPUTED;
         }
     }
 
