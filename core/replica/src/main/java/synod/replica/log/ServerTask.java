@@ -16,7 +16,7 @@ public interface ServerTask {
     /** This server has applied everything that {@link CommandLog#awaitRead} asked for. */
     void onReadable(long waiter);
 
-    /** This server serves other clients than before, or it repeats that it serves none. */
+    /** This server serves other clients than before. */
     void onServing(ServingMode mode);
 
     /** While it is held, this server must answer no client, even if it leads: another ensemble may have the same clients. */

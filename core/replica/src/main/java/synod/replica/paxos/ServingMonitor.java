@@ -108,10 +108,7 @@ final class ServingMonitor {
 
     /** Takes no new clients from now on, because this server is about to stop. */
     void handOver() {
-        report = report.handOver();
-        if (report.isOpen() || report.isReadOnly()) {
-            modes.accept(report.mode());
-        }
+        publish(report.handOver());
     }
 
     void onHeld(boolean isNowHeld) {
@@ -309,17 +306,22 @@ final class ServingMonitor {
 
     private void enter(ServingState next) {
         ServingState before = report.state();
-        report = report.become(next);
         if (before instanceof ServingState.Open && next instanceof ServingState.Draining(Obstacle lapse)) {
             noteLapse(lapse);
         }
-        if (next.mode() != before.mode()) {
-            modes.accept(report.mode());
-        }
+        publish(report.become(next));
         if (report.isOpen()) {
             ports.note(new ReplicaNote.Serving(Objects.requireNonNull(log.leader())));
         } else if (report.isReadOnly()) {
             ports.note(new ReplicaNote.ReadOnly(missedNanos));
+        }
+    }
+
+    private void publish(ServingReport next) {
+        ServingMode before = report.mode();
+        report = next;
+        if (next.mode() != before) {
+            modes.accept(next.mode());
         }
     }
 

@@ -31,7 +31,7 @@ public record ServingReport(ServingState state, boolean isHandingOver) {
 
     /** Returns the clients that the services take. */
     public ServingMode mode() {
-        return isHandingOver && state.mode() != ServingMode.NONE ? ServingMode.CONNECTED : state.mode();
+        return isHandingOver && (isOpen() || isReadOnly()) ? ServingMode.CONNECTED : state.mode();
     }
 
     /** Returns the reason for the state, as a sentence without a full stop. */
