@@ -225,6 +225,9 @@ record Diagnosis(
     /** Returns the status of a server that follows a leader, or leads. */
     static IdentityStatus working(Status status) {
         boolean isObserver = status.role() == Status.Role.OBSERVER;
+        if (status.report().hasOwnObstacle()) {
+            return new IdentityStatus(State.CATCHING_UP, status.report().reason(), Remedy.NONE);
+        }
         if (!status.serving() || !(status.voting() || isObserver)) {
             return new IdentityStatus(
                     State.CATCHING_UP, "this server copies the data, or waits for its vote", Remedy.NONE);

@@ -34,6 +34,15 @@ public record ServingReport(ServingState state, boolean isHandingOver) {
         return isHandingOver && (isOpen() || isReadOnly()) ? ServingMode.CONNECTED : state.mode();
     }
 
+    /** Returns true if the server lacks more than a leader and its log, so that {@link #reason} has news for the operator. */
+    public boolean hasOwnObstacle() {
+        return switch (state.obstacle()) {
+            case null -> false;
+            case NO_DATA, NO_LEADER, SNAPSHOT, TOO_OLD, CATCHING_UP -> false;
+            case WRONG_STATE, REPAIR, HELD, OVERTAKEN, REMOVED, DISPUTED, DISK, UNHEARD -> true;
+        };
+    }
+
     /** Returns the reason for the state, as a sentence without a full stop. */
     public String reason() {
         Obstacle obstacle = state.obstacle();

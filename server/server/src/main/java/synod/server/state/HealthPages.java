@@ -11,6 +11,7 @@ import synod.kernel.Health;
 import synod.replica.Capability;
 import synod.replica.Status;
 import synod.replica.identity.IdentityStatus;
+import synod.replica.serving.Obstacle;
 import synod.server.http.AdminPage;
 import synod.server.http.PageRoute;
 import synod.server.http.RouteRole;
@@ -156,8 +157,10 @@ public final class HealthPages {
                             : "this server has no data yet. If it is new, add it with synod member add");
         }
         Status status = latest.status();
-        if (status != null && !status.serving() && waitsForDisk.getAsBoolean()) {
-            return new Problem("disk", "the disk of this server is full or does not respond: see its log");
+        if (status != null
+                && !status.serving()
+                && (status.report().state().obstacle() == Obstacle.DISK || waitsForDisk.getAsBoolean())) {
+            return new Problem("disk", Obstacle.DISK.text() + ": see its log");
         }
         Problem quorum = quorum(latest);
         if (quorum != null || status == null || status.serving()) {
@@ -165,7 +168,7 @@ public final class HealthPages {
         }
         IdentityStatus own = latest.members().identity();
         boolean awaitsLevel = own.remedy() == IdentityStatus.Remedy.FINISH_UPGRADE;
-        return new Problem("behind", awaitsLevel ? own.reason() : "this server has not caught up with the leader");
+        return new Problem("behind", awaitsLevel ? own.reason() : status.report().reason());
     }
 
     /** Returns true for an empty server without a vote, if most of the other servers in its list vote. */

@@ -213,6 +213,8 @@ final class LeadershipLog {
                     "not serving clients yet: a new ensemble starts when all its voters are connected. {}. With {}, a quorum is enough",
                     nextStep(),
                     MemberPolicy.ZOOKEEPER_LINE);
+        } else if (known != null && status.report().hasOwnObstacle()) {
+            log.info("not serving clients yet: {}", status.report().reason());
         } else if (self.equals(known)) {
             log.info("not serving clients yet: this server is elected, and waits for a quorum to follow it");
         } else if (known != null) {

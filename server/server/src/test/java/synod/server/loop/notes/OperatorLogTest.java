@@ -128,11 +128,15 @@ final class OperatorLogTest {
     }
 
     private static Status status(long ensembleId, @Nullable NodeId leader) {
+        return status(ensembleId, leader, ServingReport.FIRST);
+    }
+
+    private static Status status(long ensembleId, @Nullable NodeId leader, ServingReport report) {
         return new Status(
                 Status.Role.LOOKING,
                 leader,
                 1,
-                ServingReport.FIRST,
+                report,
                 true,
                 3,
                 ensembleId,
