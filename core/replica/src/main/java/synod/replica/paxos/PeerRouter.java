@@ -190,11 +190,12 @@ final class PeerRouter {
                 new CatchUpWatch.Progress(
                         log.chosenUpTo(), log.awaitedSlots(), fetch.arrivedBytes(), fetch.missingBytes()),
                 log.isDiskSlow() || fetch.waitsForDisk());
-        for (NodeId peer : silentLinks.onTick(now, log.liveness(now).isInTouch() && !log.isLeading())) {
+        boolean isFollower = log.liveness(now).isInTouch() && !log.isLeading();
+        for (ReplicaNote.SilentLink link : silentLinks.onTick(now, isFollower, log.isLeading())) {
             // A server that is no member has no reason to send anything.
-            if (log.membership().contains(peer) && !members.isRemoved()) {
-                ports.note(new ReplicaNote.SilentLink(peer, SilentLinks.SILENT_NANOS));
-                ports.relink(peer);
+            if (log.membership().contains(link.peer()) && !members.isRemoved()) {
+                ports.note(link);
+                ports.relink(link.peer());
             }
         }
     }

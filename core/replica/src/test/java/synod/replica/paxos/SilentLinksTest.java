@@ -15,6 +15,7 @@ class SilentLinksTest {
 
     private final SilentLinks links = new SilentLinks(0);
     private long now;
+    private boolean isLeading;
 
     /** Ticks every second, and returns the renewed links. */
     private List<NodeId> run(long nanos, boolean isFollower) {
@@ -22,7 +23,7 @@ class SilentLinksTest {
         for (long end = now + nanos; now < end; ) {
             now += SECOND;
             links.onHeard(now, HEARD);
-            renewed.addAll(links.onTick(now, isFollower));
+            links.onTick(now, isFollower, isLeading).forEach(link -> renewed.add(link.peer()));
         }
         return renewed;
     }
@@ -35,6 +36,17 @@ class SilentLinksTest {
         assertThat(run(SILENT_NANOS, false)).containsExactly(SILENT);
         links.onLinkDown(SILENT);
         assertThat(run(2 * SILENT_NANOS, false)).isEmpty();
+    }
+
+    @Test
+    void leaderRenewsALinkThatHasWorkedWhenItStepsDown() {
+        links.onLinkUp(0, SILENT);
+        links.onHeard(0, SILENT);
+        isLeading = true;
+        assertThat(run(SILENT_NANOS - 2 * SECOND, false)).isEmpty();
+        isLeading = false;
+        assertThat(run(SECOND, false)).containsExactly(SILENT);
+        assertThat(run(SILENT_NANOS - SECOND, false)).isEmpty();
     }
 
     @Test

@@ -324,7 +324,7 @@ final class NodeOrders implements Ports, ZabPorts {
     public void relink(NodeId peer) {
         record("relink", peer, 0, 0);
         if (peers != null) {
-            peers.table().close(peer);
+            peers.table().renew(peer);
         }
     }
 

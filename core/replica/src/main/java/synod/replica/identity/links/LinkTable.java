@@ -21,7 +21,7 @@ import synod.replica.wire.peer.PeerMessage;
 
 /**
  * The connections of this server to the others, one for each pair. The server with the higher number dials. The other one accepts, and
- * dials only at its start, or if there is no connection for a second. A new connection replaces the old one of the pair.
+ * dials only at its start, after it has given up a connection, or if there is none for a second. A new connection replaces the old one of the pair.
  *
  * <p>A message to a peer without a connection is dropped. The protocol repeats important messages.
  */
@@ -93,6 +93,15 @@ public final class LinkTable {
     /** Closes all connections. They are opened again. */
     public void closeAll() {
         List.copyOf(links.keySet()).forEach(this::close);
+    }
+
+    /** Replaces a connection that does not work. The peer may never see its end, so the lower server does not wait long for it to dial. */
+    public void renew(NodeId peer) {
+        PeerLink link = links.get(peer);
+        if (link != null && link.isOpen() && !isDialledByUs(peer)) {
+            dialAfter(LOWER_STARTS_MILLIS, peer, link);
+        }
+        close(peer);
     }
 
     /** Closes the connection to a peer. It is opened again. */

@@ -296,7 +296,7 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
 
     @Override
     public void relink(SimServer from, NodeId peer) {
-        withLinks(links -> links.close(peer));
+        withLinks(links -> links.renew(peer));
     }
 
     @Override

@@ -69,6 +69,20 @@ final class BrokenLinksTest {
         assertThat(world.countOf("election")).isEqualTo(elections);
     }
 
+    /** A client with a session timeout of 10 s is sent away after about 5 s, and an old connection can stay silent for longer. */
+    @ParameterizedTest
+    @CsvSource({"2, 3400", "3, 4750"})
+    void aServerThatLosesAllPeersInSilenceDialsBeforeItsClientsMustLeave(int number, int millis) {
+        World world = ledBy(2, 0);
+        SimServer server = world.nodes().get(number - 1);
+        world.network().hold(server.id, 10 * SECOND);
+        world.runUntil(world.now() + 2_900 * MILLISECOND);
+        int before = world.countOf("link renewed");
+        world.runUntil(world.now() + (millis - 2_900) * MILLISECOND);
+        assertThat(before).isZero();
+        assertThat(world.countOf("link renewed")).isEqualTo(4);
+    }
+
     /** The outages are as long as the shortest rest of a leader lease. */
     @ParameterizedTest
     @CsvSource({"0, 24", "10, 44", "40, 104", "100, 149"})
