@@ -34,7 +34,32 @@ record Diagnosis(
     /** A shorter time without a quorum is a failover. */
     static final long LASTING_NANOS = 5_000_000_000L;
 
+    /** A start of all servers or an election on slow disks makes no visible progress for a while, but not for this long. */
+    private static final long STALLED_NANOS = 120_000_000_000L;
+
     IdentityStatus status() {
+        return withoutHaste(diagnose());
+    }
+
+    /**
+     * A forced recovery can lose data, so it is advised only after minutes without progress. The exceptions rest on more than time:
+     * too many voters report that they have lost their votes, or the voters of a new timeline are not in the file.
+     */
+    private IdentityStatus withoutHaste(IdentityStatus found) {
+        if (loss.stalledNanos(now) >= STALLED_NANOS || found.state() == State.STUCK) {
+            return found;
+        }
+        Remedy remedy =
+                switch (found.remedy()) {
+                    case START_OR_RECOVER -> Remedy.START_VOTERS;
+                    case INVESTIGATE -> Remedy.CHECK_VOTERS;
+                    case RECOVER -> found.state() == State.BOOTSTRAPPING ? Remedy.RECOVER : Remedy.CHECK_VOTERS;
+                    default -> found.remedy();
+                };
+        return new IdentityStatus(found.state(), found.reason(), remedy);
+    }
+
+    private IdentityStatus diagnose() {
         IdentityStatus found = withCause(classify());
         boolean awaitsBootstrap = found.remedy() == Remedy.START_VOTERS || found.remedy() == Remedy.COMPARE_SEEDS;
         if (awaitsBootstrap
@@ -321,8 +346,10 @@ record Diagnosis(
 
     /** Voters that have data and no vote may be old copies. These continue when the missing voters start, or when their election ends. */
     private boolean mayElectOldCopies(List<NodeId> withoutVote) {
+        // The report of an emptied voter that has copied the data looks the same, so only an old copy itself can be sure.
+        long electionNanos = node.log().oldCopy().isOld() ? STALLED_NANOS : LASTING_NANOS;
         return withoutVote.stream().map(this::copyOf).allMatch(copy -> copy != null && OldCopyRules.hasData(copy))
-                && (!missing().isEmpty() || loss.stalledNanos(now) < LASTING_NANOS);
+                && (!missing().isEmpty() || loss.stalledNanos(now) < electionNanos);
     }
 
     /** Returns true if all other voters together can neither elect a leader nor give one of these its vote back. */

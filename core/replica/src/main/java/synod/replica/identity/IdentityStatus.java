@@ -91,6 +91,7 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
         COMPARE_SEEDS(
                 "Check the logs of all voters, and the network. A new ensemble needs the same server lines on all voters, and the same"
                         + " backup for synod seed, or none"),
+        CHECK_VOTERS("If this lasts, check the logs, the disks and the network of the voters"),
         INVESTIGATE("Check the logs, the disks and the network of the voters. The last resort is synod recover quorum");
 
         private final String advice;

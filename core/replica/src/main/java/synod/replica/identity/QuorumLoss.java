@@ -39,6 +39,11 @@ final class QuorumLoss {
     private final long outageMillis;
     private final SortedMap<NodeId, Received> reports = new TreeMap<>();
 
+    /** The last report of each server, also without a link. One that only loses its link again and again makes no progress. */
+    private final SortedMap<NodeId, PeerMessage.CopyReport> lastReports = new TreeMap<>();
+
+    private final SortedMap<NodeId, Long> unlinkedAt = new TreeMap<>();
+
     /** The servers that have got a report since the last sign of a quorum. Each may have shown it to an admin. */
     private final SortedSet<NodeId> previewers = new TreeSet<>();
 
@@ -99,7 +104,9 @@ final class QuorumLoss {
     }
 
     void onReport(long now, NodeId from, PeerMessage.CopyReport report, PaxosReplica node) {
-        changedAt = report.equals(of(now, from)) || node.membership().indexOf(from) < 0 ? changedAt : now;
+        if (!report.equals(lastReports.put(from, report))) {
+            onProgress(now, from, node);
+        }
         reports.put(from, new Received(report, now));
         if (report.hasQuorum()) {
             onOtherQuorum(now);
@@ -124,7 +131,20 @@ final class QuorumLoss {
         fencedAt = NEVER;
     }
 
-    void onLinkDown(NodeId peer) {
+    /** The return of a voter is progress, also while it loads its data and sends no report. */
+    void onLinkUp(long now, NodeId peer, PaxosReplica node) {
+        Long lostAt = unlinkedAt.remove(peer);
+        if (lostAt == null || now - lostAt >= FRESH_NANOS) {
+            onProgress(now, peer, node);
+        }
+    }
+
+    private void onProgress(long now, NodeId server, PaxosReplica node) {
+        changedAt = node.membership().indexOf(server) < 0 ? changedAt : now;
+    }
+
+    void onLinkDown(long now, NodeId peer) {
+        unlinkedAt.put(peer, now);
         reports.remove(peer);
     }
 
@@ -143,7 +163,7 @@ final class QuorumLoss {
         return hadQuorum ? 0 : now - ownQuorumAt;
     }
 
-    /** Returns the time without a quorum in which the copy of no other voter has changed. */
+    /** Returns the time without a quorum in which no other voter has returned or changed its copy. */
     long stalledNanos(long now) {
         return Math.min(lostNanos(now), now - changedAt);
     }

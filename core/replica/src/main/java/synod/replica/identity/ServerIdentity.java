@@ -371,13 +371,17 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     @Override
     public void onLinkUp(NodeId peer, LevelRange supported) {
         foreign.onLinkUp(peer, ensembleId());
+        PaxosReplica node = host.replica();
+        if (node != null) {
+            loss.onLinkUp(loop.now(), peer, node);
+        }
         host.onLinkUp(peer, supported);
         planReview();
     }
 
     @Override
     public void onLinkDown(NodeId peer) {
-        loss.onLinkDown(peer);
+        loss.onLinkDown(loop.now(), peer);
         host.onLinkDown(peer);
         planReview();
     }

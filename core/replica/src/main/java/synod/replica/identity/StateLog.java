@@ -36,7 +36,7 @@ final class StateLog {
         boolean needsAdmin = status.state() == State.FOREIGN
                 || status.state() == State.STUCK
                 || status.remedy() == Remedy.CHOOSE_SIDE;
-        boolean isUnexplained = status.remedy() == Remedy.INVESTIGATE || status.remedy() == Remedy.COMPARE_SEEDS;
+        boolean isUnexplained = status.remedy() == Remedy.CHECK_VOTERS || status.remedy() == Remedy.COMPARE_SEEDS;
         explainedAt = isUnexplained ? explainedAt : now;
         // After the last voter has connected, the election needs a moment.
         boolean isSettling = isUnexplained && now - explainedAt < Diagnosis.LASTING_NANOS;

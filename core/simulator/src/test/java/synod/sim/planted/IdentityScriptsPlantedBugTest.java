@@ -260,8 +260,8 @@ final class IdentityScriptsPlantedBugTest {
                                 "the report of a non-member counts as progress",
                                 "hides the lost quorum",
                                 "QuorumLoss",
-                                "|| node.membership().indexOf(from) < 0",
-                                "")
+                                "node.membership().indexOf(server) < 0 ?",
+                                "false ?")
                         .inScript("nonMemberRestartsBesideStuckVoters"),
                 PlantedBug.of(
                                 "a member does not name the certificates that it refuses",

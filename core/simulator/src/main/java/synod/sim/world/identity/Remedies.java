@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import synod.replica.identity.IdentityStatus;
 import synod.replica.identity.IdentityStatus.Remedy;
 import synod.replica.identity.IdentityStatus.State;
 import synod.replica.identity.RecoveryPreview;
@@ -26,7 +26,7 @@ import synod.sim.host.ViolationException;
 
 /** An operator who does only what the servers of a cluster advise. That must lead to a healthy cluster. */
 final class Remedies {
-    private static final int MAX_ROUNDS = 40;
+    private static final int MAX_ROUNDS = 60;
     private static final long ROUND_NANOS = 6 * IdentityWorld.SECOND;
 
     /** The longest waits of a server are shorter than this many rounds. */
@@ -114,7 +114,7 @@ final class Remedies {
 
     private boolean follow(Remedy remedy, SimHost host) {
         return switch (remedy) {
-            case NONE, AWAIT_COPIES, UPGRADE_PEERS, FINISH_UPGRADE -> false;
+            case NONE, CHECK_VOTERS, AWAIT_COPIES, UPGRADE_PEERS, FINISH_UPGRADE -> false;
             case INVESTIGATE -> isSoleVoterWithGap(host) && recover(host);
             case START_VOTERS, COMPARE_SEEDS -> correctLines();
             case CORRECT_LINES -> correctLines() || wipe(namesakesOf(host)) || restartIfMisled(host);
@@ -172,11 +172,23 @@ final class Remedies {
                 || recover(host);
     }
 
-    /** Waits while a server advises only checks. It names a drastic step after three minutes. */
+    /** Waits while a server advises only checks. It names a drastic step after two or three minutes. */
     private boolean awaitDrasticAdvice() {
-        BooleanSupplier waits = () -> cluster.hosts().stream()
-                .anyMatch(host -> host.status().remedy() == Remedy.CHECK_LINKS || refusesStart(host, "keeps its vote"));
-        return waits.getAsBoolean() && world.passUntil(200 * IdentityWorld.SECOND, () -> !waits.getAsBoolean());
+        List<SimHost> waiting = cluster.hosts().stream().filter(this::waits).toList();
+        return !waiting.isEmpty()
+                && world.passUntil(200 * IdentityWorld.SECOND, () -> !waiting.stream().allMatch(this::waits));
+    }
+
+    private boolean waits(SimHost host) {
+        return advisesOnlyChecks(host.status()) || refusesStart(host, "keeps its vote");
+    }
+
+    private static boolean advisesOnlyChecks(IdentityStatus status) {
+        return switch (status.remedy()) {
+            case CHECK_LINKS, CHECK_VOTERS -> true;
+            case START_VOTERS -> status.state() != State.BOOTSTRAPPING && status.state() != State.PROBING;
+            default -> false;
+        };
     }
 
     /** Corrects the DNS and the files. Returns false if all were right. */

@@ -17,7 +17,7 @@ final class AdviceScripts extends IdentityScript {
     }
 
     private void awaitAdvice(SimHost host, Remedy remedy) {
-        await("the advice " + remedy, () -> host.status().remedy() == remedy);
+        world.await("the advice " + remedy, 200 * SECOND, () -> host.status().remedy() == remedy);
     }
 
     /** A sole voter has added a machine that its file lacks. That machine then becomes a cluster of its own. */
@@ -120,7 +120,9 @@ final class AdviceScripts extends IdentityScript {
         emptied.forEach(Mistakes::empty);
         awaitAdvice(survivor, Remedy.RECOVER);
 
-        cluster.host(5).restart();
+        cluster.host(5).stop(CrashStyle.KEPT);
+        world.pass(10 * SECOND);
+        cluster.host(5).start();
 
         forbid("a non-member hides the lost quorum", () -> survivor.status().state() != State.STUCK);
     }

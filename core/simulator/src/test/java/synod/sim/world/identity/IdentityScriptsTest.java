@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,6 +212,23 @@ final class IdentityScriptsTest {
         world.pass(15 * SECOND);
 
         assertThat(cluster.hosts()).allMatch(host -> host.status().remedy() == IdentityStatus.Remedy.COMPARE_SEEDS);
+    }
+
+    @Test
+    void recoveryIsAdvisedOnlyAfterMinutesWithoutProgress() {
+        Deployment cluster = running("a", 3);
+        SimHost left = cluster.host(1);
+        List<SimHost> others = cluster.hosts().subList(1, 3);
+        BooleanSupplier advisesRecovery = () -> left.status().text().contains("synod recover");
+
+        others.forEach(host -> host.stop(CrashStyle.KEPT));
+        assertThat(world.passUntil(110 * SECOND, advisesRecovery)).isFalse();
+        assertThat(world.passUntil(20 * SECOND, advisesRecovery)).isTrue();
+
+        others.forEach(SimHost::start);
+        world.await("the end of that advice", 10 * SECOND, () -> !advisesRecovery.getAsBoolean());
+        assertThat(world.passUntil(20 * SECOND, advisesRecovery)).isFalse();
+        awaitHealthy(cluster);
     }
 
     @Test
