@@ -42,8 +42,9 @@ public record ProtocolFiles(Disk journal, Disk snapshots) {
      * @throws UnusableStateException if its file is damaged
      */
     public @Nullable ProtocolSwitch recover() {
-        // A killed process may have left names that are visible and not durable.
-        journal.fsyncDirectory();
+        // A killed process may have left names that are visible and not durable. A journal syncs its own when it opens.
+        boolean isInterrupted = isSwitching(journal.list()) || isSwitching(snapshots.list());
+        (isInterrupted ? journal : snapshots).fsyncDirectory();
         if (journal.exists(DECIDED)) {
             String old = prefix(OLD, read(DECIDED));
             forEachFile((disk, name) -> {
@@ -55,6 +56,14 @@ public record ProtocolFiles(Disk journal, Disk snapshots) {
             journal.fsyncDirectory();
         }
         ProtocolSwitch last = journal.exists(CURRENT) ? read(CURRENT) : null;
+        if (isInterrupted) {
+            takeNextFiles(last);
+        }
+        return last;
+    }
+
+    /** Gives the files of the last switch their names, and deletes those of any other. */
+    private void takeNextFiles(@Nullable ProtocolSwitch last) {
         forEachFile((disk, name) -> {
             if (last != null && name.startsWith(prefix(NEXT, last))) {
                 disk.rename(name, name.substring(prefix(NEXT, last).length()));
@@ -62,7 +71,6 @@ public record ProtocolFiles(Disk journal, Disk snapshots) {
                 disk.delete(name);
             }
         });
-        return last;
     }
 
     /**

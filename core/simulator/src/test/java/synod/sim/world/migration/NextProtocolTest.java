@@ -2,8 +2,11 @@ package synod.sim.world.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.journal.JournalExtent;
@@ -27,6 +30,16 @@ final class NextProtocolTest {
     private static final NodeId SELF = NodeId.of(1);
 
     private final SimDisk disk = new SimDisk(Chance.of(new SplittableRandom(1)));
+
+    @Test
+    void startWithoutAnInterruptedSwitchWaitsForOneFsync() {
+        List<String> calls = new ArrayList<>();
+        disk.probe(calls::add);
+
+        new ProtocolFiles(disk, disk).recover();
+
+        assertThat(calls).filteredOn(call -> call.contains("sync")).hasSize(1);
+    }
 
     @ParameterizedTest
     @CsvSource({"PAXOS, false", "PAXOS, true", "ZAB, false", "ZAB, true"})
