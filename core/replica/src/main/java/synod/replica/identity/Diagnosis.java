@@ -49,13 +49,12 @@ record Diagnosis(
         if (loss.stalledNanos(now) >= STALLED_NANOS || found.state() == State.STUCK) {
             return found;
         }
-        Remedy remedy =
-                switch (found.remedy()) {
-                    case START_OR_RECOVER -> Remedy.START_VOTERS;
-                    case INVESTIGATE -> Remedy.CHECK_VOTERS;
-                    case RECOVER -> found.state() == State.BOOTSTRAPPING ? Remedy.RECOVER : Remedy.CHECK_VOTERS;
-                    default -> found.remedy();
-                };
+        Remedy remedy = switch (found.remedy()) {
+            case START_OR_RECOVER -> Remedy.START_VOTERS;
+            case INVESTIGATE -> Remedy.CHECK_VOTERS;
+            case RECOVER -> found.state() == State.BOOTSTRAPPING ? Remedy.RECOVER : Remedy.CHECK_VOTERS;
+            default -> found.remedy();
+        };
         return new IdentityStatus(found.state(), found.reason(), remedy);
     }
 
@@ -346,7 +345,8 @@ record Diagnosis(
 
     /** Voters that have data and no vote may be old copies. These continue when the missing voters start, or when their election ends. */
     private boolean mayElectOldCopies(List<NodeId> withoutVote) {
-        // The report of an emptied voter that has copied the data looks the same, so only an old copy itself can be sure.
+        // The report of an emptied voter that has copied the data looks the same, so only an old copy itself can be
+        // sure.
         long electionNanos = node.log().oldCopy().isOld() ? STALLED_NANOS : LASTING_NANOS;
         return withoutVote.stream().map(this::copyOf).allMatch(copy -> copy != null && OldCopyRules.hasData(copy))
                 && (!missing().isEmpty() || loss.stalledNanos(now) < electionNanos);

@@ -26,7 +26,16 @@ record IdentityFacts(
         boolean isOutvoted) {
     /** The facts after a node was outvoted. Nothing else is known without the node. */
     static final IdentityFacts OUTVOTED = new IdentityFacts(
-            Quorum.NONE, LaterTimeline.NONE, false, false, Rival.NONE, Services.Use.HOLDS_DATA, false, false, false, true);
+            Quorum.NONE,
+            LaterTimeline.NONE,
+            false,
+            false,
+            Rival.NONE,
+            Services.Use.HOLDS_DATA,
+            false,
+            false,
+            false,
+            true);
 
     /** The quorum of the own log. */
     enum Quorum {

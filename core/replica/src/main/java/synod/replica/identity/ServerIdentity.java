@@ -216,7 +216,8 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
      */
     public static void onOutvoted(@Nullable ServerIdentity identity, Supervisor supervisor, String reason) {
         IdentityState state = identity == null ? IdentityState.ACTIVE : identity.state;
-        StartStep.Cause cause = IdentityRules.decide(state, IdentityFacts.OUTVOTED).quarantine();
+        StartStep.Cause cause =
+                IdentityRules.decide(state, IdentityFacts.OUTVOTED).quarantine();
         if (cause != null) {
             supervisor.stopFor(new StartStep.Quarantine(cause, reason));
         }

@@ -37,7 +37,8 @@ public final class ServingRules {
         return switch (state) {
             case Open _ -> afterOpen(facts);
             // The members can take a server back before it has sent all its clients away.
-            case Draining _, Leaving _ -> keepsConnections(facts) ? new Draining(obstacleOf(facts)) : withoutClients(facts);
+            case Draining _, Leaving _ ->
+                keepsConnections(facts) ? new Draining(obstacleOf(facts)) : withoutClients(facts);
             case ReadOnly _ -> mayShowState(facts) ? state : withoutClients(facts);
             case Joining _, Closed _ -> beginsReadOnly(facts) ? new ReadOnly() : withoutClients(facts);
         };

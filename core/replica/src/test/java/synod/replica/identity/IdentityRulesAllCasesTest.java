@@ -83,7 +83,9 @@ final class IdentityRulesAllCasesTest {
     void clientsDataGoesOnlyForAQuorumOrAConsent() {
         assertImplies(
                 each -> each.quarantine != null && each.facts.use() == Use.HOLDS_DATA,
-                each -> each.facts.later() == LaterTimeline.REPLACING || each.facts.isOutvoted() || each.facts.hasConsent());
+                each -> each.facts.later() == LaterTimeline.REPLACING
+                        || each.facts.isOutvoted()
+                        || each.facts.hasConsent());
     }
 
     @Test

@@ -112,13 +112,17 @@ final class ServingRulesAllCasesTest {
     }
 
     private static void assertImplies(Predicate<Case> premise, Predicate<Case> conclusion) {
-        assertThat(CASES.stream().anyMatch(premise)).as("a case has the premise").isTrue();
-        assertThat(CASES.stream().filter(premise).filter(conclusion.negate()).findFirst()).isEmpty();
+        assertThat(CASES.stream().anyMatch(premise))
+                .as("a case has the premise")
+                .isTrue();
+        assertThat(CASES.stream().filter(premise).filter(conclusion.negate()).findFirst())
+                .isEmpty();
     }
 
     @Test
     void theTransitionsEnd() {
-        assertImplies(_ -> true, each -> ServingRules.next(each.settled, each.facts).equals(each.settled));
+        assertImplies(
+                _ -> true, each -> ServingRules.next(each.settled, each.facts).equals(each.settled));
     }
 
     @Test
@@ -128,7 +132,8 @@ final class ServingRulesAllCasesTest {
 
     @Test
     void serverLeavesExactlyWhileItIsRemoved() {
-        assertImplies(each -> !each.mayHaveWrongData(), each -> (each.next instanceof Leaving) == each.facts.isRemoved());
+        assertImplies(
+                each -> !each.mayHaveWrongData(), each -> (each.next instanceof Leaving) == each.facts.isRemoved());
     }
 
     @Test
@@ -217,8 +222,7 @@ final class ServingRulesAllCasesTest {
                     .as("after %s", state)
                     .containsExactlyInAnyOrderElementsOf(successorsOf(state).toList());
         }
-        assertThatThrownBy(() -> new Open().become(new ReadOnly()))
-                .isInstanceOf(InvariantViolationException.class);
+        assertThatThrownBy(() -> new Open().become(new ReadOnly())).isInstanceOf(InvariantViolationException.class);
     }
 
     @Test

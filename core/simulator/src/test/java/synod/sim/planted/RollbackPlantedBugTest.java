@@ -26,6 +26,13 @@ final class RollbackPlantedBugTest {
                                 "!matching.divergedMembers(now).isEmpty()")
                         .inScript("leaderWakesAfterARestore"),
                 PlantedBug.of(
+                                "a server stays open although the others have left its history",
+                                "fork",
+                                "serving.ServingRules",
+                                "facts.history() == History.OVERTAKEN ?",
+                                "false ?")
+                        .inScript("leaderWakesAfterARestore"),
+                PlantedBug.of(
                         "a server adopts a lineage that contradicts its log",
                         "fork:",
                         "LogMatching",

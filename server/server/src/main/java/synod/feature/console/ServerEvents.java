@@ -99,7 +99,10 @@ final class ServerEvents {
             feed.add(
                     "serving",
                     status.serving() ? EventFeed.Level.INFO : EventFeed.Level.CRITICAL,
-                    status.serving() ? "This server serves clients." : "This server has stopped serving clients: " + status.report().reason() + ".");
+                    status.serving()
+                            ? "This server serves clients."
+                            : "This server has stopped serving clients: "
+                                    + status.report().reason() + ".");
         }
         DiskState disk = upkeep.diskState();
         if (changes("disk", DiskState.OK, disk)) {

@@ -168,7 +168,8 @@ public final class HealthPages {
         }
         IdentityStatus own = latest.members().identity();
         boolean awaitsLevel = own.remedy() == IdentityStatus.Remedy.FINISH_UPGRADE;
-        return new Problem("behind", awaitsLevel ? own.reason() : status.report().reason());
+        return new Problem(
+                "behind", awaitsLevel ? own.reason() : status.report().reason());
     }
 
     /** Returns true for an empty server without a vote, if most of the other servers in its list vote. */

@@ -176,7 +176,8 @@ final class Remedies {
     private boolean awaitDrasticAdvice() {
         List<SimHost> waiting = cluster.hosts().stream().filter(this::waits).toList();
         return !waiting.isEmpty()
-                && world.passUntil(200 * IdentityWorld.SECOND, () -> !waiting.stream().allMatch(this::waits));
+                && world.passUntil(
+                        200 * IdentityWorld.SECOND, () -> !waiting.stream().allMatch(this::waits));
     }
 
     private boolean waits(SimHost host) {
