@@ -34,7 +34,7 @@ final class UpgradePlantedBugTest {
                         "a server takes clients before the level of old data has risen",
                         "takes clients at feature level",
                         "LeaderContact",
-                        "        if (applier.featureLevel() >= levels.lowestServed()) {\n",
+                        "        if (isLevelServed()) {\n",
                         "        if (applier.featureLevel() != FeatureLevel.NONE) {\n"),
                 PlantedBug.of(
                         "a snapshot is without the feature level",

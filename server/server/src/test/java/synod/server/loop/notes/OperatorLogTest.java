@@ -23,7 +23,9 @@ import synod.paxos.Ballot;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
 import synod.replica.log.LogNote;
+import synod.replica.serving.Obstacle;
 import synod.replica.serving.ServingReport;
+import synod.replica.serving.ServingState;
 import synod.server.process.StallHistory;
 import synod.service.flow.AdmissionNote;
 import synod.service.zookeeper.ClientNote;
@@ -254,6 +256,13 @@ final class OperatorLogTest {
                         "WARN no leader since the start of this server: clients cannot write. Server 2 is not connected:"
                                 + " start it, or check the network",
                         "INFO not serving clients yet: catching up with server 1, at slot 400");
+    }
+
+    @Test
+    void serverUnderRepairIsNotSaidToCatchUp() {
+        ServingReport report = ServingReport.FIRST.become(new ServingState.Closed(Obstacle.REPAIR));
+        log.remind(status(7, ONE, report), OperatorLog.Wait.ALL_VOTERS, 5 * SECOND_NANOS);
+        assertThat(lines()).containsExactly("INFO not serving clients yet: this server repairs its data");
     }
 
     @Test
