@@ -347,7 +347,7 @@ record Diagnosis(
     private boolean mayElectOldCopies(List<NodeId> withoutVote) {
         // The report of an emptied voter that has copied the data looks the same, so only an old copy itself can be
         // sure.
-        long electionNanos = node.log().oldCopy().isOld() ? STALLED_NANOS : LASTING_NANOS;
+        long electionNanos = node.log().status().isOldCopy() ? STALLED_NANOS : LASTING_NANOS;
         return withoutVote.stream().map(this::copyOf).allMatch(copy -> copy != null && OldCopyRules.hasData(copy))
                 && (!missing().isEmpty() || loss.stalledNanos(now) < electionNanos);
     }
