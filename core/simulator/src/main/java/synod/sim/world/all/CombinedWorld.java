@@ -110,6 +110,13 @@ public final class CombinedWorld {
         return kinds.contains(WorkloadKind.RECONFIG) || kinds.contains(WorkloadKind.RATE_LIMITS);
     }
 
+    /** A mark of inherited ACLs prevents a switch to ZAB, and a mirror of the last release would copy it without effect. */
+    private static boolean setsMarks(long seed, Set<WorkloadKind> kinds) {
+        return seed % 3 == 0
+                && !kinds.contains(WorkloadKind.SWITCH)
+                && !kinds.containsAll(Set.of(WorkloadKind.MIRROR, WorkloadKind.UPGRADE));
+    }
+
     private static boolean hasManySessions(Set<WorkloadKind> kinds) {
         return !Collections.disjoint(
                 kinds,
@@ -145,7 +152,7 @@ public final class CombinedWorld {
             case LOCKS -> new LockWorkload(seed, 2, 2);
             case SUBTREES -> new SubtreeWorkload();
             case ONE_SHOT_WATCHES -> new OneShotWorkload();
-            case ACCESS -> new AccessWorkload(seed, hasSuperUser(kinds));
+            case ACCESS -> new AccessWorkload(seed, hasSuperUser(kinds), setsMarks(seed, kinds));
             case MULTI -> new MultiWorkload();
             case RECONFIG -> new ReconfigWorkload(seed);
             case LISTINGS -> new ListingWorkload();

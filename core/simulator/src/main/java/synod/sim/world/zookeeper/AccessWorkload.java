@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.InheritedAcls;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Check;
 import synod.sim.world.ClientScript;
-import synod.sim.world.ReplyHandler;
 import synod.sim.world.SimClient;
 import synod.sim.world.SimRequests;
 import synod.sim.world.Workload;
@@ -26,10 +27,11 @@ import synod.wire.zookeeper.ClientRequest;
 
 /**
  * Clients with different logins use one znode while they change its ACL. The ACL follows from its version, so a client that sees the same
- * version before and after a request knows whether the request must be refused.
+ * version before and after a request knows whether the request must be refused. Some versions have the mark of inherited ACLs.
  */
 public final class AccessWorkload implements Workload {
     private static final String PATH = "/protected";
+    private static final String CHILD = PATH + "/child";
     private static final List<String> USERS = List.of("first", "second");
     static final String PASSWORD = ":password";
 
@@ -48,9 +50,11 @@ public final class AccessWorkload implements Workload {
 
     private final long seed;
     private final boolean hasSuperUser;
+    private final boolean setsMarks;
 
     /** @param hasSuperUser true if the world has the workload {@link SuperUser} */
-    public AccessWorkload(long seed, boolean hasSuperUser) {
+    public AccessWorkload(long seed, boolean hasSuperUser, boolean setsMarks) {
+        this.setsMarks = setsMarks;
         this.hasSuperUser = hasSuperUser;
         this.seed = seed;
     }
@@ -98,27 +102,38 @@ public final class AccessWorkload implements Workload {
             });
             script.offer(2, (key, value) -> attempt(world, client, client.isReader() ? Acl.READ : 1 << key));
             if (!client.isReader()) {
-                script.offer(1, (key, value) -> readVersion(client, version -> change(client, version)));
+                script.offer(1, (key, value) -> readVersion(client, version -> change(client, version, setsMarks && version % 2 != 0)));
             }
         }
     }
 
     /** @param version -1 if the znode is missing */
-    private void change(SimClient client, int version) {
+    private void change(SimClient client, int version, boolean isMarked) {
         Bytes path = SimRequests.bytes(PATH);
+        List<Acl> next = isMarked ? InheritedAcls.marked(acl(version + 1)) : acl(version + 1);
         Request request = version < 0
-                ? new Request.Create(path, Bytes.EMPTY, acl(0), CreateMode.PERSISTENT, false)
-                : new Request.SetAcl(path, acl(version + 1), version);
-        client.send(new ClientRequest.Write(request), ReplyHandler.NONE);
+                ? new Request.Create(path, Bytes.EMPTY, next, CreateMode.PERSISTENT, false)
+                : new Request.SetAcl(path, next, version);
+        client.send(new ClientRequest.Write(request), reply -> {
+            // An unfinished upgrade refuses the mark.
+            if (isMarked && reply.error() == ErrorCode.INVALID_ACL.code()) {
+                change(client, version, false);
+            }
+        });
     }
 
     private static void readVersion(SimClient client, IntConsumer then) {
-        client.send(new ClientRequest.GetAcl(SimRequests.bytes(PATH)), reply -> {
+        readAcl(client, PATH, (_, version) -> then.accept(version));
+    }
+
+    /** A missing znode has an empty list and the version -1. */
+    private static void readAcl(SimClient client, String path, ObjIntConsumer<List<Acl>> then) {
+        client.send(new ClientRequest.GetAcl(SimRequests.bytes(path)), reply -> {
             if (reply.error() == 0) {
-                reply.readList(entry -> Acl.of(entry.readInt(), entry.readString(), entry.readString()));
-                then.accept(reply.readStat().aversion());
+                List<Acl> acl = reply.readList(entry -> Acl.of(entry.readInt(), entry.readString(), entry.readString()));
+                then.accept(acl, reply.readStat().aversion());
             } else if (reply.error() == ErrorCode.NO_NODE.code()) {
-                then.accept(-1);
+                then.accept(List.of(), -1);
             }
         });
     }
@@ -126,8 +141,8 @@ public final class AccessWorkload implements Workload {
     private void attempt(World world, SimClient client, int permission) {
         ClientRequest request = switch (permission) {
             case Acl.WRITE -> new ClientRequest.Write(SimRequests.setData(PATH, "x", -1));
-            case Acl.CREATE -> new ClientRequest.Write(SimRequests.create(PATH + "/child", "", CreateMode.PERSISTENT));
-            case Acl.DELETE -> new ClientRequest.Write(SimRequests.delete(PATH + "/child"));
+            case Acl.CREATE -> new ClientRequest.Write(SimRequests.create(CHILD, "", CreateMode.PERSISTENT));
+            case Acl.DELETE -> new ClientRequest.Write(SimRequests.delete(CHILD));
             default ->
                 client.script().random().nextBoolean()
                         ? new ClientRequest.GetData(SimRequests.bytes(PATH), false)
@@ -137,12 +152,28 @@ public final class AccessWorkload implements Workload {
                 client,
                 before -> client.send(request, reply -> {
                     int error = reply.error();
+                    if (setsMarks && permission == Acl.CREATE && error == 0) {
+                        judgeChild(world, client, before);
+                    }
                     readVersion(client, after -> {
                         if (before == after && (error == 0 || error == ErrorCode.NO_AUTH.code())) {
                             judge(world, client, permission, before, error == 0);
                         }
                     });
                 }));
+    }
+
+    /** If the parent still has the version from before the create, any present child was created under that version. */
+    private void judgeChild(World world, SimClient client, int before) {
+        readAcl(client, CHILD, (found, childVersion) -> readAcl(client, PATH, (parent, after) -> {
+            if (childVersion >= 0 && before == after) {
+                boolean inherits = parent.contains(InheritedAcls.MARK);
+                world.count(inherits ? "ACL inherited" : "ACL not inherited");
+                if (!found.equals(inherits ? acl(before) : Acl.OPEN)) {
+                    throw new ViolationException(client + " finds the ACL " + found + " below " + parent);
+                }
+            }
+        }));
     }
 
     private void judge(World world, SimClient client, int permission, int version, boolean isAllowed) {

@@ -113,6 +113,20 @@ final class CombinedSimTest {
     }
 
     @Test
+    @Tag("full")
+    void childrenInheritAclsOnlyBelowAMark() {
+        Set<WorkloadKind> kinds = Set.of(WorkloadKind.ACCESS, WorkloadKind.UPGRADE, WorkloadKind.HISTORY);
+        List<String> wanted = List.of("ACL inherited", "ACL not inherited");
+        Set<String> effects = new HashSet<>();
+        for (long seed = 3; seed <= 30 && !effects.containsAll(wanted); seed += 3) {
+            WorldResult result = CombinedWorld.run(WorldShape.usual(seed, 0, kinds), null);
+            assertThat(result.failure()).as("seed %d", seed).isNull();
+            effects.addAll(result.effects().keySet());
+        }
+        assertThat(effects).containsAll(wanted);
+    }
+
+    @Test
     @Tag("larger")
     void consecutiveSeedsPass() {
         assertThat(LongStream.rangeClosed(1, WORLDS).filter(seed -> run(seed).isUndecided()))
