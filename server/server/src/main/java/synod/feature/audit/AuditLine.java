@@ -29,7 +29,7 @@ final class AuditLine {
     private static final int[] BITS = {Acl.CREATE, Acl.DELETE, Acl.READ, Acl.WRITE, Acl.ADMIN};
 
     private static final Pattern LIMIT_WITH_HASH =
-            Pattern.compile("^(" + text(LimitPaths.PRINCIPALS) + "/digest:[^:]*):.*");
+            Pattern.compile("^((?:\\w+=)?" + text(LimitPaths.PRINCIPALS) + "/digest:[^:]*):.*");
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss,SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
@@ -155,9 +155,13 @@ final class AuditLine {
         return out.toString();
     }
 
-    /** Returns a path. The name of a limit loses the hash of a password. */
     private static String path(Bytes path) {
-        return LIMIT_WITH_HASH.matcher(text(path)).replaceFirst("$1");
+        return withoutHash(text(path));
+    }
+
+    /** Returns a path, or an argument as {@code name=value}. The name of a limit loses the hash of a password. */
+    static String withoutHash(String text) {
+        return LIMIT_WITH_HASH.matcher(text).replaceFirst("$1");
     }
 
     static String text(Bytes bytes) {

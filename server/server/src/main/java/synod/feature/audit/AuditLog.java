@@ -117,11 +117,12 @@ final class AuditLog implements AutoCloseable {
 
     /** Adds a line about an administrative command. */
     void onCommand(AdminCallers.Attempt attempt) {
+        List<String> arguments = attempt.arguments().stream().map(AuditLine::withoutHash).toList();
         add(new AuditLine()
                 .with("user", attempt.user() == null ? "<NA>" : attempt.user())
                 .with("ip", attempt.address())
                 .with("operation", attempt.command())
-                .with("arguments", attempt.arguments().isEmpty() ? null : String.join(" ", attempt.arguments()))
+                .with("arguments", arguments.isEmpty() ? null : String.join(" ", arguments))
                 .with("result", attempt.isAllowed() ? "success" : "failure"));
     }
 
