@@ -17,6 +17,7 @@ import synod.client.internal.text.TypedText;
 import synod.kernel.Bytes;
 import synod.server.json.Json;
 import synod.server.json.JsonReader;
+import synod.service.zookeeper.access.InheritedAcls;
 import synod.service.zookeeper.restore.RestorePlan;
 import synod.service.zookeeper.restore.SavedZnode;
 import synod.tree.Acl;
@@ -176,10 +177,10 @@ final class SubtreeText {
         if (!znodes.isEmpty() && !znodes.containsKey(RestorePlan.parentOf(path))) {
             throw new UsageException("the parent of " + path + " must be in an earlier line");
         }
-        List<AccessRule> acl = rules.stream()
+        List<Acl> acl = InheritedAcls.withMarkLast(entries(rules.stream()
                 .map(rule -> AccessRule.parse(String.valueOf(rule)))
-                .toList();
-        znodes.put(path, new SavedZnode(data(object), entries(acl), lifetime(object), sequence(object)));
+                .toList()));
+        znodes.put(path, new SavedZnode(data(object), acl, lifetime(object), sequence(object)));
         Matcher name = SEQUENTIAL.matcher(path);
         if (!object.containsKey("sequence") && name.find()) {
             // Without counters in the file, the next name must at least follow the saved ones.

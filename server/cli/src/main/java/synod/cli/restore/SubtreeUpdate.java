@@ -145,7 +145,7 @@ final class SubtreeUpdate {
         requireSeen(changes, code);
         checkDeletes(changes, isApplied);
         MemoryCheck.run(context, plan.addedBytes(), isApplied);
-        List<Map<String, @Nullable Object>> listed = list(client, changes);
+        List<Map<String, @Nullable Object>> listed = list(client, changes, saved);
         plan.kept().forEach(kept -> warn(context, kept.path(), kept.reason()));
         KindCheck kinds = new KindCheck(context, saved, hasKinds, tree);
         long unrestored = kinds.warnOfDifferences()
@@ -174,11 +174,14 @@ final class SubtreeUpdate {
     }
 
     /** Prints the changes as text, or returns them for the JSON object. */
-    private List<Map<String, @Nullable Object>> list(Client client, List<RestoreStep> changes)
-            throws InterruptedException {
+    private List<Map<String, @Nullable Object>> list(
+            Client client, List<RestoreStep> changes, Map<String, SavedZnode> saved) throws InterruptedException {
         List<Map<String, @Nullable Object>> objects = new ArrayList<>();
         for (RestoreStep step : changes) {
-            List<String> diff = showsValues ? ValueDiff.of(client, step) : List.of();
+            List<Acl> acl = saved.getOrDefault(step.path(), step.znode()).acl();
+            List<String> diff = showsValues
+                    ? ValueDiff.of(client, step, acl, staysOpen.test(RestorePlan.parentOf(step.path())))
+                    : List.of();
             if (isJson) {
                 JsonObject object = JsonObject.of("op", word(step)).with("path", step.path());
                 objects.add((showsValues ? object.with("diff", diff) : object).get());

@@ -20,23 +20,30 @@ final class ValueDiff {
 
     private ValueDiff() {}
 
-    /** Reads the present znode, because the plan does not keep its data. */
-    static List<String> of(Client client, RestoreStep step) throws InterruptedException {
+    /**
+     * Reads the present znode, because the plan does not keep its data.
+     *
+     * @param acl the ACL at the end. That of the step can have a temporary entry for the importer
+     * @param isParentOpen true if the open ACL of a new znode goes without saying
+     */
+    static List<String> of(Client client, RestoreStep step, List<Acl> acl, boolean isParentOpen)
+            throws InterruptedException {
         return switch (step.action()) {
             case CREATE -> {
                 List<String> lines = new ArrayList<>(lines(step.znode().data()));
-                if (!step.znode().acl().equals(Acl.OPEN)) {
-                    lines(step.znode().acl()).forEach(entry -> lines.add("(ACL " + entry + ")"));
+                if (!isParentOpen || !acl.equals(Acl.OPEN)) {
+                    lines(acl).forEach(entry -> lines.add("(ACL " + entry + ")"));
                 }
                 yield between(List.of(), lines);
             }
             case DELETE -> between(presentLines(client, step), List.of());
             case SET -> between(presentLines(client, step), lines(step.znode().data()));
-            case ACL ->
-                between(
-                        lines(SubtreeText.entries(
-                                client.call(Call.acl(step.path())).acl())),
-                        lines(step.znode().acl()));
+            case ACL -> {
+                List<Acl> present =
+                        SubtreeText.entries(client.call(Call.acl(step.path())).acl());
+                List<String> diff = between(lines(present), lines(acl));
+                yield diff.isEmpty() ? List.of("(a password hash differs)") : diff;
+            }
             case SEQUENCE, OPEN, CLOSE -> List.of();
         };
     }

@@ -69,7 +69,9 @@ public final class AclVerb implements Callable<Integer> {
     @Option(names = "--inherit", description = "Lets new znodes in the subtree inherit their parent's ACL.")
     private boolean marks;
 
-    @Option(names = "--no-inherit", description = "Ends that. Existing znodes keep their ACLs.")
+    @Option(
+            names = "--no-inherit",
+            description = "Ends that. With --recursive, it also removes the marks of descendants.")
     private boolean unmarks;
 
     @Option(names = "--json", description = "Prints one JSON object.")
@@ -126,15 +128,19 @@ public final class AclVerb implements Callable<Integer> {
     }
 
     private int replace(String znode, List<AccessRule> acl, int expected) throws InterruptedException {
-        long descendants = isRecursive ? new DescendantAcls(context, znode, acl).replace() : 0;
+        long descendants = isRecursive ? new DescendantAcls(context, znode, acl, !unmarks).replace() : 0;
         Stat stat;
         try {
             stat = context.client().call(Call.setAcl(znode, acl, expected));
         } catch (ServerErrorException e) {
-            if (marks && e.code() == ServerError.INVALID_ACL) {
-                context.warn("--inherit needs Synod 0.5 with Multi-Paxos, and a finished upgrade");
+            if (acl.contains(AclMarks.MARK) && e.code() == ServerError.INVALID_ACL) {
+                context.warn("inherited ACLs need Synod 0.5 with Multi-Paxos, and a finished upgrade"
+                        + (marks ? "" : ". Elsewhere, remove the mark with --no-inherit"));
             }
             throw e;
+        }
+        if (unmarks && AclMarks.above(context.client(), znode) instanceof String marked) {
+            context.warn("new znodes still inherit their ACLs, because " + HumanText.inline(marked) + " has the mark");
         }
         // For the root, this is the usual way to protect it.
         if ((isRecursive || !znode.equals("/"))

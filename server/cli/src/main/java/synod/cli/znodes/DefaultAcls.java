@@ -62,7 +62,7 @@ final class DefaultAcls {
         }
         if (acl.stream()
                 .anyMatch(rule -> rule.scheme().equals("digest") && rule.id().endsWith(":x"))) {
-            if (isBelowMark(parent)) {
+            if (inheritsAtServer(child)) {
                 // The server knows the hashes.
                 return AccessRule.OPEN;
             }
@@ -72,8 +72,10 @@ final class DefaultAcls {
         return AclMarks.with(acl, false);
     }
 
-    private boolean isBelowMark(String path) throws InterruptedException {
-        return AclMarks.isOn(context.client(), path) || (!path.equals("/") && isBelowMark(ShellPaths.parent(path)));
+    /** After a switch back to ZAB, the marks are still there but have no effect. Only Multi-Paxos takes a recursive delete. */
+    private boolean inheritsAtServer(String child) throws InterruptedException {
+        return AclMarks.above(context.client(), child) != null
+                && context.client().supports(Call.deleteRecursive("/unused", 1));
     }
 
     private static boolean letsEveryoneRead(AccessRule rule) {

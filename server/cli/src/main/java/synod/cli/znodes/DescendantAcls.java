@@ -16,7 +16,7 @@ import synod.tree.Stat;
 
 /**
  * Replaces the ACLs below a znode. Children come before their parent, because the new ACL may forbid listing it. The root stays as it is
- * after a failure, so that the user can still repeat the command. A descendant neither gains nor loses the mark of inherited ACLs.
+ * after a failure, so that the user can still repeat the command. A descendant never gains the mark of inherited ACLs.
  */
 final class DescendantAcls {
     private record Write(TreeWalk.Znode znode, boolean isMarked) {}
@@ -27,11 +27,13 @@ final class DescendantAcls {
     private final VerbContext context;
     private final String root;
     private final List<AccessRule> acl;
+    private final boolean keepsMarks;
     private long changed;
     private long refused;
     private @Nullable ServerErrorException firstRefusal;
 
-    DescendantAcls(VerbContext context, String root, List<AccessRule> acl) {
+    DescendantAcls(VerbContext context, String root, List<AccessRule> acl, boolean keepsMarks) {
+        this.keepsMarks = keepsMarks;
         this.context = context;
         this.root = root;
         this.acl = acl;
@@ -50,7 +52,7 @@ final class DescendantAcls {
             if (old == null) {
                 onReply(error);
             } else {
-                due.add(new Write(znode, old.acl().contains(AclMarks.MARK)));
+                due.add(new Write(znode, keepsMarks && old.acl().contains(AclMarks.MARK)));
             }
         });
         TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);

@@ -94,6 +94,50 @@ final class TeamCommandsTest {
     }
 
     @Test
+    void noInheritNamesAMarkAboveAndRemovesThoseBelow() throws InterruptedException {
+        createOpen("/n", "/n/a", "/n/a/b");
+        run(0, "acl --inherit /n " + TEAM);
+        run(0, "acl --inherit /n/a/b " + TEAM);
+        assertThat(run(0, "acl --no-inherit /n/a")).contains("still inherit their ACLs, because /n has the mark");
+        assertThat(run(0, "acl --recursive --no-inherit /n " + TEAM)).doesNotContain("inherit");
+        assertThat(List.of(acl("/n"), acl("/n/a/b"))).containsOnly(List.of(TEAM));
+    }
+
+    @Test
+    void anOpenZnodeInheritsOnlyIfItsCopyEntersAMarkedSubtree() throws InterruptedException {
+        createOpen("/r", "/r/public", "/r-other", "/r-outside");
+        run(0, "acl --inherit /r " + TEAM);
+        run(0, "acl --inherit /r-other " + TEAM);
+        run(0, "mv /r/public /r/shared");
+        run(0, "mv /r /renamed");
+        run(0, "cp /renamed /r-copy");
+        assertThat(List.of(acl("/renamed/shared"), acl("/r-copy/shared"))).containsOnly(List.of("world:anyone:cdrwa"));
+
+        run(0, "cp /renamed/shared /r-other/a");
+        run(0, "mv /r-outside /r-other/b");
+        assertThat(List.of(acl("/r-other/a"), acl("/r-other/b"))).containsOnly(List.of(TEAM));
+    }
+
+    @Test
+    void aHandwrittenFileShowsItsFinalAclsAndHasNoDriftAfterItsImport() throws Exception {
+        String text = """
+                {"path":"/g","data":null,"acl":["synod:inherit:","world:anyone:ra","digest:ann:%s:cdrwa"]}
+                {"path":"/g/open","data":null,"acl":["world:anyone:cdrwa"]}
+                """;
+        Path file = Files.writeString(folder.resolve("g.json"), text.formatted("first-hash"));
+        assertThat(runAs("eve", 0, "import --diff --apply " + file))
+                .contains("create /g/open\n    + (no data)\n    + (ACL world:anyone:cdrwa)\n")
+                .doesNotContain("auth:");
+        assertThat(acl("/g/open")).containsExactly("world:anyone:cdrwa");
+        run(0, "import --check " + file);
+
+        Files.writeString(file, text.formatted("second-hash"));
+        assertThat(run(4, "import --check --diff " + file))
+                .contains("acl /g\n    (a password hash differs")
+                .doesNotContain("-hash");
+    }
+
+    @Test
     void aMemberWhoSeesNoHashesCreatesBelowAMark() throws InterruptedException {
         createOpen("/h");
         runAs("ann", 0, "acl --inherit /h auth::cdrw");

@@ -117,7 +117,8 @@ final class AuditLog implements AutoCloseable {
 
     /** Adds a line about an administrative command. */
     void onCommand(AdminCallers.Attempt attempt) {
-        List<String> arguments = attempt.arguments().stream().map(AuditLine::withoutHash).toList();
+        List<String> arguments =
+                attempt.arguments().stream().map(AuditLine::withoutHash).toList();
         add(new AuditLine()
                 .with("user", attempt.user() == null ? "<NA>" : attempt.user())
                 .with("ip", attempt.address())

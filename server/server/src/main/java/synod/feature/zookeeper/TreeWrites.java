@@ -15,6 +15,7 @@ import synod.server.api.VisibleWalk;
 import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.access.InheritedAcls;
 import synod.service.zookeeper.tree.SubtreeDeletion;
+import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
@@ -177,21 +178,37 @@ final class TreeWrites {
         return target;
     }
 
-    private static boolean addCopy(Piece piece, ApiCall call, Bytes target, ZnodeRow row) {
+    /** An open znode stays open if its copy gets no new mark above it. Otherwise a rename would lock out its users. */
+    private List<Acl> copiedAcl(ApiCall call, Bytes target, ZnodeRow row) {
+        Tree tree = work.node().tree();
+        if (!tree.hasInheritedAcls() || !row.acl().equals(Acl.OPEN)) {
+            return ZnodeFields.completeAcl(row, call.caller());
+        }
+        boolean entersMark = false;
+        for (Bytes above = target; !Paths.contains(above, call.path()); above = Paths.parent(above)) {
+            ZnodeRow ancestor = tree.rows().find(above);
+            // The target itself has the ACL of the source.
+            entersMark |= !above.equals(target) && ancestor != null && InheritedAcls.isMarked(ancestor.acl());
+        }
+        return entersMark ? Acl.OPEN : InheritedAcls.EXACTLY_OPEN;
+    }
+
+    private boolean addCopy(Piece piece, ApiCall call, Bytes target, ZnodeRow row) {
         int rootLength = call.path().length();
         Bytes path = Paths.of(Paths.text(target)
                 + Paths.text(row.path().slice(rootLength, row.path().length() - rootLength)));
         boolean hasTtl = Lifetime.hasTtl(row.lifetime());
         CreateMode plain = Lifetime.isContainer(row.lifetime()) ? CreateMode.CONTAINER : CreateMode.PERSISTENT;
+        List<Acl> acl = copiedAcl(call, target, row);
         Request create = new Request.Create(
                 path,
                 row.data(),
-                ZnodeFields.completeAcl(row, call.caller()),
+                acl,
                 hasTtl ? CreateMode.PERSISTENT_WITH_TTL : plain,
                 hasTtl ? Lifetime.ttlMillis(row.lifetime()) : -1,
                 false);
         // The length also has room for the delete of a move.
-        return piece.add(create, (long) row.bytes() + path.length());
+        return piece.add(create, (long) row.bytes() + path.length() + (acl.equals(row.acl()) ? 0 : HEADER_BYTES));
     }
 
     private void copy(ApiCall call) {

@@ -41,9 +41,11 @@ function PutBackDialog({change: {path, before, op}, onDone, onClose}) {
         if (isAcl) {
             return post(treePath(path), {op: 'acl', acl: before.acl.join('\n'), version: current.stat.aversion});
         }
+        // With a duplicate entry, an open ACL stays open in a subtree that inherits ACLs.
+        const acl = before.acl.length === 1 ? [...before.acl, ...before.acl] : before.acl;
         return current
             ? call('PUT', treePath(path), {query: {version: current.stat.version, null: none}, body})
-            : post(treePath(path), {acl: before.acl.join('\n'), null: none}, body);
+            : post(treePath(path), {acl: acl.join('\n'), null: none}, body);
     }
     async function putBack() {
         await write().catch(error => {

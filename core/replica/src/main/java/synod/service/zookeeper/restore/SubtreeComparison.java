@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import synod.service.zookeeper.access.InheritedAcls;
 import synod.service.zookeeper.restore.RestoreStep.Action;
 import synod.tree.Acl;
 import synod.tree.Lifetime;
@@ -255,6 +256,6 @@ final class SubtreeComparison {
     private SavedZnode granted(SavedZnode znode) {
         List<Acl> longer = new ArrayList<>(znode.acl());
         longer.add(client.grant());
-        return new SavedZnode(znode.data(), longer, znode.lifetime(), znode.sequence());
+        return new SavedZnode(znode.data(), InheritedAcls.withMarkLast(longer), znode.lifetime(), znode.sequence());
     }
 }

@@ -102,7 +102,10 @@ public final class AccessWorkload implements Workload {
             });
             script.offer(2, (key, value) -> attempt(world, client, client.isReader() ? Acl.READ : 1 << key));
             if (!client.isReader()) {
-                script.offer(1, (key, value) -> readVersion(client, version -> change(client, version, setsMarks && version % 2 != 0)));
+                script.offer(
+                        1,
+                        (key, value) ->
+                                readVersion(client, version -> change(client, version, setsMarks && version % 2 != 0)));
             }
         }
     }
@@ -130,7 +133,8 @@ public final class AccessWorkload implements Workload {
     private static void readAcl(SimClient client, String path, ObjIntConsumer<List<Acl>> then) {
         client.send(new ClientRequest.GetAcl(SimRequests.bytes(path)), reply -> {
             if (reply.error() == 0) {
-                List<Acl> acl = reply.readList(entry -> Acl.of(entry.readInt(), entry.readString(), entry.readString()));
+                List<Acl> acl =
+                        reply.readList(entry -> Acl.of(entry.readInt(), entry.readString(), entry.readString()));
                 then.accept(acl, reply.readStat().aversion());
             } else if (reply.error() == ErrorCode.NO_NODE.code()) {
                 then.accept(List.of(), -1);
@@ -165,15 +169,18 @@ public final class AccessWorkload implements Workload {
 
     /** If the parent still has the version from before the create, any present child was created under that version. */
     private void judgeChild(World world, SimClient client, int before) {
-        readAcl(client, CHILD, (found, childVersion) -> readAcl(client, PATH, (parent, after) -> {
-            if (childVersion >= 0 && before == after) {
-                boolean inherits = parent.contains(InheritedAcls.MARK);
-                world.count(inherits ? "ACL inherited" : "ACL not inherited");
-                if (!found.equals(inherits ? acl(before) : Acl.OPEN)) {
-                    throw new ViolationException(client + " finds the ACL " + found + " below " + parent);
-                }
-            }
-        }));
+        readAcl(
+                client,
+                CHILD,
+                (found, childVersion) -> readAcl(client, PATH, (parent, after) -> {
+                    if (childVersion >= 0 && before == after) {
+                        boolean inherits = parent.contains(InheritedAcls.MARK);
+                        world.count(inherits ? "ACL inherited" : "ACL not inherited");
+                        if (!found.equals(inherits ? acl(before) : Acl.OPEN)) {
+                            throw new ViolationException(client + " finds the ACL " + found + " below " + parent);
+                        }
+                    }
+                }));
     }
 
     private void judge(World world, SimClient client, int permission, int version, boolean isAllowed) {
