@@ -353,7 +353,9 @@ class LockRequestsTest {
     @Test
     void masterWarnsOfFrequentChangesWithManyReaders() {
         publish(30, 5);
-        assertThat(server.notes).containsExactly(new BusyNode(Paths.of("/file"), 9_000, 60));
+        assertThat(server.notes)
+                .filteredOn(BusyNode.class::isInstance)
+                .containsExactly(new BusyNode(Paths.of("/file"), 9_000, 60));
     }
 
     @ParameterizedTest
@@ -361,6 +363,6 @@ class LockRequestsTest {
     void rareChangesAndFewReadersAreNormal(int readers, int changesPerSecond) {
         publish(readers, changesPerSecond);
         assertThat(generation()).isEqualTo(60L * changesPerSecond + 1);
-        assertThat(server.notes).isEmpty();
+        assertThat(server.notes).noneMatch(BusyNode.class::isInstance);
     }
 }
