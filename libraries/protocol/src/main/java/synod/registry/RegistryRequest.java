@@ -38,6 +38,7 @@ public record RegistryRequest(String realm, RegistryCommand command) {
     }
 
     /** Returns the bytes of the request. */
+    @SuppressWarnings("EnumOrdinal") // The order of the codes is the stored format.
     public Bytes encode() {
         ByteWriter out = new ByteWriter(128);
         out.writeText(realm);

@@ -194,8 +194,10 @@ public final class RateLimitVerb implements Callable<Integer> {
             for (RateLimitZnodes.Entry entry : entries) {
                 String effect =
                         isCountOnly(entry) ? "count only" : entry.fields().getOrDefault("refusal", "-");
-                Stream<String> numbers = NUMBERS.stream()
-                        .map(name -> number(entry, name) instanceof Long number ? HumanText.count(number) : "-");
+                Stream<String> numbers = NUMBERS.stream().map(name -> {
+                    Long number = number(entry, name);
+                    return number == null ? "-" : HumanText.count(number);
+                });
                 table.add(
                         Stream.concat(numbers, Stream.of(effect, entry.target()).map(HumanText::inline))
                                 .toList());

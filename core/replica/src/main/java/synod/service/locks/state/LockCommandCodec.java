@@ -73,6 +73,7 @@ public final class LockCommandCodec {
     }
 
     /** Writes a command as {@link #read} reads it. */
+    @SuppressWarnings("EnumOrdinal") // The order of the codes is the stored format.
     public static void writeWithoutLeadership(ByteWriter out, LockCommand command) {
         out.writeByte(code(command).ordinal() + 1);
         switch (command) {
