@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.Member;
 import synod.kernel.NodeId;
+import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.members.LeaderPriorities;
-import synod.replica.paxos.PaxosReplica;
 
 /** Explains why the leader is not the voter that {@code synod.priority} prefers. For the event loop only. */
 final class PriorityChecks {
@@ -20,9 +20,9 @@ final class PriorityChecks {
         if (node != null && node.isServing()) {
             finding = hasPriority ? ignored(node, self) : null;
             if (finding == null
-                    && node instanceof PaxosReplica paxos
-                    && paxos.log().isLeading()) {
-                finding = notPreferred(paxos, self);
+                    && node.supports(Capability.STORED_MEMBERS)
+                    && self.equals(node.status().leader())) {
+                finding = notPreferred(node, self);
             }
         }
         return finding == null
@@ -31,7 +31,7 @@ final class PriorityChecks {
     }
 
     private static @Nullable DoctorFinding ignored(Node node, NodeId self) {
-        if (!(node instanceof PaxosReplica)) {
+        if (!node.supports(Capability.STORED_MEMBERS)) {
             return FindingKind.PRIORITY_IGNORED.of(
                     "synod.priority has no effect with ZAB.", "Finish the migration with synod migrate switch.");
         }
@@ -46,7 +46,7 @@ final class PriorityChecks {
                         "Remove the setting, or run synod member promote " + self.value() + ".");
     }
 
-    private static @Nullable DoctorFinding notPreferred(PaxosReplica leader, NodeId self) {
+    private static @Nullable DoctorFinding notPreferred(Node leader, NodeId self) {
         long now = System.nanoTime();
         LeaderPriorities priorities = leader.members().priorities();
         NodeId best = leader.membership().voters().stream()
