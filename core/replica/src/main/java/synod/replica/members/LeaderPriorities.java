@@ -121,7 +121,11 @@ public final class LeaderPriorities {
             }
             rule.onOperatorTransfer(now);
             // It is on the same link as the request to take over, so it arrives first.
-            toVoters(new PriorityMessage.Chosen());
+            // If the transfer fails, another voter may win the election. Nobody has chosen that one.
+            log.membership().voters().stream()
+                    .map(Member::id)
+                    .filter(voter -> to == null || voter.equals(to))
+                    .forEach(voter -> send(voter, new PriorityMessage.Chosen()));
         }
         log.transfer(now, to);
     }

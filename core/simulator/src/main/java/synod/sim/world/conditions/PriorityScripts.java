@@ -179,6 +179,22 @@ public final class PriorityScripts {
         });
     }
 
+    /** An operator's transfer fails, and another voter takes over soon afterwards. Nobody has chosen that one. */
+    public static @Nullable String failedOperatorTransfer(long seed) {
+        return run(seed, zones -> {
+            zones.stop(zones.tie);
+            zones.main.input(replica -> replica.members().transferLeadership(zones.main.clock(), zones.tie.id));
+            zones.world.runUntil(zones.world.now() + 3 * SECOND);
+            zones.restart(zones.tie);
+            zones.await("the return of the tie-breaker", 5 * SECOND, zones.tie::isServing);
+            // A leader steps down for a successor that has all slots, even if that one is gone.
+            zones.stop(zones.main);
+            zones.await("the election of the second zone", 2 * SECOND, zones.second::isLeading);
+            zones.restart(zones.main);
+            zones.await("the return to main", STEADY + MARGIN, zones.main::isLeading);
+        });
+    }
+
     /** Runs random faults and clients in a world with random priorities. */
     public static WorldResult underFaults(long seed) {
         SplittableRandom random = new SplittableRandom(seed ^ 0x9510517L);

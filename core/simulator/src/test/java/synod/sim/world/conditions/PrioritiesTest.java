@@ -50,6 +50,11 @@ final class PrioritiesTest {
     }
 
     @Test
+    void failedTransferOfAnOperatorKeepsNoOtherVoter() {
+        assertPasses(SEEDS, PriorityScripts::failedOperatorTransfer);
+    }
+
+    @Test
     void randomPrioritiesKeepAllRulesUnderFaults() {
         assertPasses(2 * SEEDS, seed -> PriorityScripts.underFaults(seed).failure());
     }
