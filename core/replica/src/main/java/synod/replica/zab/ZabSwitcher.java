@@ -15,6 +15,7 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
@@ -208,18 +209,19 @@ final class ZabSwitcher implements Switcher {
         }
     }
 
-    /** Replaces this server's 0.0.0.0 by the address that the others use. After the switch, all servers dial the same list. */
+    /**
+     * Returns the first members of the new log. This server's 0.0.0.0 becomes the address that the others use, so that all dial the same
+     * list. Members that stem from an earlier log lose their priorities, and the slot of their last change, which would seem incomplete.
+     */
     private ZabMembers named(ZabMembers own) {
         ListedServers others = new ListedServers();
         listedInVotes.forEach((server, listed) -> others.put(server, ServerList.of(listed)));
         Membership members = own.membership();
-        ServerList list = ServerList.of(members);
-        ServerList named = others.named(list);
-        return named.equals(list)
-                ? own
-                : new ZabMembers(
-                        own.version(),
-                        new Membership(members.voters(), members.observers(), members.quorums(), named.addresses()));
+        ServerList named = others.named(ServerList.of(members));
+        List<Member> voters =
+                members.voters().stream().map(voter -> new Member(voter.id(), 0)).toList();
+        return new ZabMembers(
+                own.version(), new Membership(voters, members.observers(), members.quorums(), named.addresses()));
     }
 
     /**

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.JournalExtent;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
+import synod.kernel.Member;
+import synod.kernel.Membership;
 import synod.replica.members.MemberPolicy;
+import synod.replica.members.list.ServerList;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.zab.ZabData;
 import synod.service.zookeeper.commands.ZooKeeperState;
@@ -55,6 +58,39 @@ class MigrationScriptsTest extends MigrationTestCase {
         lostVotesPerMille = 0;
 
         awaitAll();
+    }
+
+    /** A stored priority, like a dropped learner, leaves a slot of its log in the members. */
+    @Test
+    void newLogInheritsNoOpenChangeFromAnEarlierOne() {
+        switchAll(servers, false);
+        changeMembers(servers.getFirst(), LINES);
+        List<Member> voters =
+                servers.stream().map(server -> new Member(server.id, 1)).toList();
+        repeat(
+                "stored priorities",
+                () -> servers.forEach(server -> server.input(replica -> replica.changeMembership(new Membership(
+                        voters,
+                        List.of(),
+                        replica.membership().quorums(),
+                        replica.members()
+                                .servers()
+                                .unchangedAddresses(replica.members().version()))))),
+                () -> servers.stream()
+                        .allMatch(server -> Objects.requireNonNull(server.replica())
+                                .membership()
+                                .voters()
+                                .equals(voters)));
+
+        switchAll(servers, true);
+        switchAll(servers, false);
+        timeline.runUntil(timeline.now() + 5 * SECOND);
+
+        for (SimServer server : servers) {
+            PaxosReplica replica = Objects.requireNonNull(server.replica());
+            assertThat(replica.members().openChange(server.clock())).isNull();
+            assertThat(replica.membership()).isEqualTo(ServerList.parse(LINES).membership());
+        }
     }
 
     @Test
