@@ -218,8 +218,9 @@ final class ZabSwitcher implements Switcher {
         listedInVotes.forEach((server, listed) -> others.put(server, ServerList.of(listed)));
         Membership members = own.membership();
         ServerList named = others.named(ServerList.of(members));
-        List<Member> voters =
-                members.voters().stream().map(voter -> new Member(voter.id(), 0)).toList();
+        List<Member> voters = members.voters().stream()
+                .map(voter -> new Member(voter.id(), 0))
+                .toList();
         return new ZabMembers(
                 own.version(), new Membership(voters, members.observers(), members.quorums(), named.addresses()));
     }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.server.json.Json;
@@ -27,9 +26,6 @@ final class AuditLine {
     private static final String PERMISSIONS = "cdrwa";
     private static final String HEAD_END = " audit: ";
     private static final int[] BITS = {Acl.CREATE, Acl.DELETE, Acl.READ, Acl.WRITE, Acl.ADMIN};
-
-    private static final Pattern LIMIT_WITH_HASH =
-            Pattern.compile("^((?:\\w+=)?" + text(LimitPaths.PRINCIPALS) + "/digest:[^:]*):.*");
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss,SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
@@ -156,12 +152,7 @@ final class AuditLine {
     }
 
     private static String path(Bytes path) {
-        return withoutHash(text(path));
-    }
-
-    /** Returns a path, or an argument as {@code name=value}. The name of a limit loses the hash of a password. */
-    static String withoutHash(String text) {
-        return LIMIT_WITH_HASH.matcher(text).replaceFirst("$1");
+        return LimitPaths.withoutHash(text(path));
     }
 
     static String text(Bytes bytes) {

@@ -10,6 +10,7 @@ import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
 import synod.server.http.AdminCallers;
 import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.tree.LimitPaths;
 
 /**
  * Audit log of one server. Any thread may add lines; this never blocks. One thread of this class writes them.
@@ -118,7 +119,7 @@ final class AuditLog implements AutoCloseable {
     /** Adds a line about an administrative command. */
     void onCommand(AdminCallers.Attempt attempt) {
         List<String> arguments =
-                attempt.arguments().stream().map(AuditLine::withoutHash).toList();
+                attempt.arguments().stream().map(LimitPaths::withoutHash).toList();
         add(new AuditLine()
                 .with("user", attempt.user() == null ? "<NA>" : attempt.user())
                 .with("ip", attempt.address())

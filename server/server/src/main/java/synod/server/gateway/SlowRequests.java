@@ -11,6 +11,7 @@ import synod.server.gateway.stats.OpenRequest;
 import synod.server.gateway.stats.RequestClass;
 import synod.server.process.RateLimitedLog;
 import synod.server.process.StallHistory;
+import synod.service.zookeeper.tree.LimitPaths;
 import synod.tree.Paths;
 
 /** Logs slow requests with their client, their path and the parts of their duration, but never with a value. For the event loop only. */
@@ -72,7 +73,7 @@ public final class SlowRequests {
         long nanos = now - request.arrivedNanos();
         String stall = stalls.within(now, nanos, 0);
         String line = request.kind().name().toLowerCase(Locale.ROOT)
-                + (request.path().length() == 0 ? "" : " " + Paths.text(request.path()))
+                + (request.path().length() == 0 ? "" : " " + LimitPaths.withoutHash(Paths.text(request.path())))
                 + " (" + request.bytes() + " bytes) of " + connection.identity() + " at " + connection.remote()
                 + ", session 0x" + Long.toHexString(stats.session())
                 + (isAnswered

@@ -118,6 +118,14 @@ final class SlowRequestsTest {
     }
 
     @Test
+    void pathOfALimitLosesItsHash() {
+        Team team = team("digest:super");
+        send(team, 1, OpCode.CREATE, "/synod/limits/principal/digest:ann:c2VjcmV0IGhhc2ggb2YgYW5u%2F=", 0);
+        answer(team, 1_000);
+        assertThat(lines()).singleElement().asString().contains("create /synod/limits/principal/digest:ann (");
+    }
+
+    @Test
     void pingsAndAThresholdOfZeroLogNothing() {
         Team team = team("digest:shop");
         send(team, -2, OpCode.PING, "", 0);

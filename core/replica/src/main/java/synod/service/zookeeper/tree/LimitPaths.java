@@ -2,6 +2,7 @@ package synod.service.zookeeper.tree;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
@@ -40,7 +41,15 @@ public final class LimitPaths {
 
     private static final int PERCENT_CODE = 3;
 
+    private static final Pattern WITH_HASH =
+            Pattern.compile("^((?:\\w+=)?" + Paths.text(PRINCIPALS) + "/digest:[^:]*):.*");
+
     private LimitPaths() {}
+
+    /** Returns any path, or an argument as {@code name=value}, for a log. The name of a limit loses the hash of a password. */
+    public static String withoutHash(String text) {
+        return WITH_HASH.matcher(text).replaceFirst("$1");
+    }
 
     /** Returns true if a znode is the parent of all limits, or below it. */
     public static boolean contains(Bytes path) {
