@@ -18,21 +18,21 @@ final class DurationOptionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "get, --timeout, 7ms",
-        "create, --ttl, 7ms",
-        "tx demo, --down, 7ms",
-        "member wait, --timeout, 7s",
-        "member add, --timeout, 7s",
-        "upgrade finish, --timeout, 7s",
-        "migrate switch, --timeout, 7s",
-        "migrate replace, --wait, 7s",
-        "overload, --for, 7s",
-        "top, --window, 7s",
-        "top, --interval, 7s",
-        "lock, --wait, 7s",
-        "lock, --lease, 7s",
-        "lock, --lock-delay, 7s",
-        "locks, --connect-timeout, 7s"
+        "get, --timeout, 700ms",
+        "create, --ttl, 700ms",
+        "tx demo, --down, 700ms",
+        "member wait, --timeout, 700s",
+        "member add, --timeout, 700s",
+        "upgrade finish, --timeout, 700s",
+        "migrate switch, --timeout, 700s",
+        "migrate replace, --wait, 700s",
+        "overload, --for, 700s",
+        "top, --window, 700s",
+        "top, --interval, 700s",
+        "lock, --wait, 700s",
+        "lock, --lease, 700s",
+        "lock, --lock-delay, 700s",
+        "locks, --connect-timeout, 700s"
     })
     void aBareNumberKeepsItsUnit(String verb, String name, String meaning) throws Exception {
         CommandLine command = PROGRAM;
@@ -42,8 +42,8 @@ final class DurationOptionsTest {
         CommandLine.ITypeConverter<?> converter =
                 command.getCommandSpec().findOption(name).converters()[0];
 
-        assertThat(converter.convert("7")).isEqualTo(converter.convert(meaning));
-        assertThat(((Number) converter.convert("7")).doubleValue()).isEqualTo(7);
+        assertThat(converter.convert("700")).isEqualTo(converter.convert(meaning));
+        assertThat(((Number) converter.convert("700")).doubleValue()).isEqualTo(700);
     }
 
     @Test

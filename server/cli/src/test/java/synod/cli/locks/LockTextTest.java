@@ -51,7 +51,8 @@ class LockTextTest {
     @Test
     void jsonHasOneLinePerLock() {
         assertThat(LockText.json(list(lock("/a", List.of(use(1, false))))))
-                .containsExactly("{\"path\":\"/a\",\"generation\":4,\"holders\":[{\"session\":1,\"mode\":\"exclusive\","
+                .containsExactly("{\"path\":\"/a\",\"service\":\"locks\",\"generation\":4,"
+                        + "\"holders\":[{\"session\":1,\"mode\":\"exclusive\","
                         + "\"lockDelay\":false,\"since\":1000,\"label\":\"one\",\"principals\":[\"ip:10.0.0.1\"],"
                         + "\"leaseMillis\":9000}],\"queue\":[]}");
     }
