@@ -29,6 +29,8 @@ import synod.transactions.xa.XaEvent;
 @Tag("full")
 @ExtendWith(Machines.Removal.class)
 final class RecoveryPrivilegesIT {
+    private static final String INDICATOR = "synodRecoveryHealthIndicator";
+
     private final Machines machines;
 
     /** Also the name of the account and its schema. */
@@ -82,7 +84,7 @@ final class RecoveryPrivilegesIT {
     /** No transaction runs, so only the scan at startup can find the problem. */
     private void assertDownUntilFixed(String url, String administrator) throws SQLException {
         try (AnnotationConfigApplicationContext context = application(url, Map.of())) {
-            HealthIndicator indicator = context.getBean(HealthIndicator.class);
+            HealthIndicator indicator = context.getBean(INDICATOR, HealthIndicator.class);
             Program.await(
                     "the first scan", () -> !indicator.health().getStatus().equals(Status.UNKNOWN));
             Health health = indicator.health();
@@ -202,7 +204,7 @@ final class RecoveryPrivilegesIT {
         }
         try (AnnotationConfigApplicationContext context =
                 application(machines.postgres.replace("user=postgres", "user=" + realm), Map.of())) {
-            HealthIndicator indicator = context.getBean(HealthIndicator.class);
+            HealthIndicator indicator = context.getBean(INDICATOR, HealthIndicator.class);
             assertThat(context.getBean(SynodTransactions.class).recover()).isFalse();
             assertThat(indicator.health().getStatus()).isEqualTo(Status.UNKNOWN);
             assertThat(indicator.health().getDetails()).containsEntry("unfinishedBranches", 1);
@@ -222,12 +224,12 @@ final class RecoveryPrivilegesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, false, 0", "false, '', 0", "false, true, 1"})
-    void indicatorFollowsTheSwitchesOfActuator(String defaults, String own, int indicators) {
+    @CsvSource({"true, synod-recovery, false, false", "false, db, true, false", "false, synod-recovery, true, true"})
+    void indicatorFollowsTheSwitchesOfActuator(String defaults, String name, String value, boolean exists) {
         Map<String, Object> switches =
-                Map.of("management.health.defaults.enabled", defaults, "management.health.synod-recovery.enabled", own);
+                Map.of("management.health.defaults.enabled", defaults, "management.health." + name + ".enabled", value);
         try (AnnotationConfigApplicationContext context = application(machines.postgres, switches)) {
-            assertThat(context.getBeansOfType(HealthIndicator.class)).hasSize(indicators);
+            assertThat(context.containsBean(INDICATOR)).isEqualTo(exists);
         }
     }
 }
