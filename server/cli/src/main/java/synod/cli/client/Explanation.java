@@ -86,10 +86,11 @@ public final class Explanation {
                 ShellPaths.parent(refused.path()) + " is ephemeral, and ephemeral znodes cannot have children";
             case INVALID_ACL ->
                 "the ACL for " + path + " is not valid: each entry needs the format scheme:id:permissions"
-                        + " and a scheme that the server knows; auth:: needs credentials (--auth, or addauth in the shell)";
+                        + " and a scheme that the server knows; x509 needs a whole subject, such as CN=shop;"
+                        + " auth:: needs credentials (--auth, or addauth in the shell)";
             case BAD_ARGUMENTS ->
-                "the server refused the arguments for " + path + ": check the path; a time to live must be between 1"
-                        + " and 1099511627775 ms";
+                "the server refused the arguments for " + path + ": check the path; the data must fit into"
+                        + " jute.maxbuffer; a time to live must be between 1 and 1099511627775 ms";
             case UNIMPLEMENTED ->
                 "the server does not support this operation, or it is disabled (a time to live needs"
                         + " zookeeper.extendedTypesEnabled=true)";

@@ -28,6 +28,7 @@ import synod.server.state.HealthPages;
  * @param serverId the number of the server; null if it is standalone
  * @param cluster without its replaced logs; unknown if the server names none
  * @param roomBytes the memory that is left for clients' data; {@link Long#MAX_VALUE} if the server names no figure
+ * @param maxRequestBytes its {@code jute.maxbuffer}; null if it names none
  * @param stoppedBy a reason why the server has no clients: other-ensemble, diverged, no-member, or null
  * @param outage the reason why clients cannot write there; null if there is none
  */
@@ -40,6 +41,7 @@ public record ServerPorts(
         @Nullable Integer serverId,
         ClusterId cluster,
         long roomBytes,
+        @Nullable Integer maxRequestBytes,
         @Nullable String stoppedBy,
         HealthPages.@Nullable Problem outage) {
     /** Value for a port that is not open. */
@@ -71,6 +73,7 @@ public record ServerPorts(
         String[] outage = fields.getOrDefault("outage", "").split(" ", 2);
         String id = fields.getOrDefault("serverId", "");
         String room = fields.getOrDefault("roomBytes", "");
+        String request = fields.getOrDefault("maxRequestBytes", "");
         return port(fields, "clientPort") == NONE
                 ? null
                 : new ServerPorts(
@@ -82,6 +85,7 @@ public record ServerPorts(
                         id.matches("[0-9]{1,9}") ? Integer.valueOf(id) : null,
                         cluster(fields),
                         room.matches("[0-9]{1,18}") ? Long.parseLong(room) : Long.MAX_VALUE,
+                        request.matches("[0-9]{1,9}") ? Integer.valueOf(request) : null,
                         fields.get("stoppedBy"),
                         outage.length == 2
                                 ? new HealthPages.Problem(

@@ -76,9 +76,6 @@ public abstract sealed class CopyVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    private long done;
-    private int hidden;
-
     private CopyVerb(VerbContext context, String operation, String result) {
         this.context = context;
         this.operation = operation;
@@ -95,11 +92,41 @@ public abstract sealed class CopyVerb implements Callable<Integer> {
         String from = context.path(source);
         String to = context.path(target);
         AdminClient server = AdminLogin.client(context.options(), address);
+        Sent sent = sendPieces(server, from, to);
+        if (isJson) {
+            Map<String, @Nullable Object> object = JsonText.of(from);
+            object.put("to", to);
+            object.put("znodes", sent.znodes());
+            context.out().line(Json.compact(object));
+        } else {
+            context.out()
+                    .line(result + " " + HumanText.inline(from) + " to " + HumanText.inline(to) + ", "
+                            + HumanText.count(sent.znodes(), "znode", "znodes"));
+        }
+        context.out().flush();
+        new CopyWarnings(context, server, from, to).check(this instanceof Move);
+        return AclAdvice.reportUnreadable(context, "the subtrees", sent.hidden());
+    }
+
+    private record Sent(long znodes, int hidden) {}
+
+    private Sent sendPieces(AdminClient server, String from, String to) throws InterruptedException {
+        Map<String, String> arguments = new HashMap<>(Map.of("op", operation, "to", to));
         Progress progress = new Progress(context, "znodes");
+        long done = 0;
+        int hidden = 0;
         boolean isComplete = false;
         try {
-            sendPieces(server, from, to, progress);
-            isComplete = true;
+            while (!isComplete) {
+                JsonPart piece = new HistoryServers.Answer(null, server.slowApi("POST", "tree", from, arguments))
+                        .accepted()
+                        .fields();
+                done += piece.number(result);
+                hidden += (int) piece.at("hidden").number(0);
+                progress.at(done, -1);
+                isComplete = !piece.has("next");
+                arguments.put("after", piece.at("next").text());
+            }
         } finally {
             progress.end();
             if (!isComplete && done > 0) {
@@ -107,36 +134,10 @@ public abstract sealed class CopyVerb implements Callable<Integer> {
                         + " has only a part of the subtree: delete it before you repeat the command");
             }
         }
-        if (isJson) {
-            Map<String, @Nullable Object> object = JsonText.of(from);
-            object.put("to", to);
-            object.put("znodes", done);
-            context.out().line(Json.compact(object));
-        } else {
-            context.out()
-                    .line(result + " " + HumanText.inline(from) + " to " + HumanText.inline(to) + ", "
-                            + HumanText.count(done, "znode", "znodes"));
-        }
-        return AclAdvice.reportUnreadable(context, "the subtrees", hidden);
-    }
-
-    private void sendPieces(AdminClient server, String from, String to, Progress progress) throws InterruptedException {
-        Map<String, String> arguments = new HashMap<>(Map.of("op", operation, "to", to));
-        while (true) {
-            JsonPart piece = new HistoryServers.Answer(null, server.slowApi("POST", "tree", from, arguments))
-                    .accepted()
-                    .fields();
-            done += piece.number(result);
-            hidden += (int) piece.at("hidden").number(0);
-            progress.at(done, -1);
-            if (!piece.has("next")) {
-                break;
-            }
-            arguments.put("after", piece.at("next").text());
-        }
         if (done == 0) {
             throw new AdminException(
                     AdminException.FAILED, HumanText.inline(from) + " belongs to a session, and cannot be copied");
         }
+        return new Sent(done, hidden);
     }
 }

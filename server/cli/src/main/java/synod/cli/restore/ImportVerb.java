@@ -18,6 +18,7 @@ import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.client.internal.text.TypedText;
 import synod.client.internal.text.UnreadableTextException;
+import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.restore.SavedZnode;
 
 /** Implements {@code import}, which writes the text of {@code export} to an ensemble. */
@@ -115,6 +116,25 @@ public final class ImportVerb implements Callable<Integer> {
         }
     }
 
+    /** A server stores the caller's identities instead of such an entry, so no znode ever equals the file. */
+    private void checkAuthEntries(Map<String, SavedZnode> saved) {
+        String path = saved.entrySet().stream()
+                .filter(each -> AccessControl.countAuth(each.getValue().acl()) > 0)
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
+        if (path == null) {
+            return;
+        }
+        String problem =
+                "the ACL of " + HumanText.inline(path) + " in " + file + " has auth::, which stands for whoever"
+                        + " imports it, and cannot be compared: write the entries that synod acl prints after the import";
+        if (isCheck) {
+            throw new UsageException(problem);
+        }
+        context.warn(problem);
+    }
+
     private int run() throws InterruptedException {
         if (isCheck && consent.isGiven()) {
             throw new UsageException("--check cannot be combined with --apply");
@@ -143,6 +163,7 @@ public final class ImportVerb implements Callable<Integer> {
                     "the import leaves out the znodes of the servers, in /zookeeper and /synod. Set quotas and guards"
                             + " again with their commands");
         }
+        checkAuthEntries(saved);
         if (!update.run(root, saved, deletes, consent.isGiven()) && !isJson) {
             context.out().line("nothing to change in " + HumanText.inline(root));
         }

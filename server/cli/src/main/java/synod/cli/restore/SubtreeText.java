@@ -164,7 +164,8 @@ final class SubtreeText {
                 || !object.containsKey("data")
                 || !(object.get("acl") instanceof List<?> rules)
                 || rules.isEmpty()) {
-            throw new UsageException("a znode needs path, data and acl, as synod export writes them");
+            throw new UsageException(
+                    "a znode needs path, data with its encoding, and acl, as synod export writes them");
         }
         String path = ShellPaths.checked(text);
         if (!isUnicode(path) || !Paths.isValid(Paths.of(path))) {
@@ -237,6 +238,6 @@ final class SubtreeText {
         if (data instanceof String text && "base64".equals(encoding)) {
             return Bytes.wrap(Base64.getDecoder().decode(text));
         }
-        throw new UsageException("data must be a string with the encoding utf-8 or base64, or null");
+        throw new UsageException("data must be null, or a string beside the field encoding, which is utf-8 or base64");
     }
 }

@@ -144,7 +144,7 @@ final class SubtreeUpdate {
         long code = PlanCode.of(changes, stats);
         requireSeen(changes, code);
         checkDeletes(changes, isApplied);
-        MemoryCheck.run(context, plan.addedBytes(), isApplied);
+        new SizeCheck(context, isApplied).run(plan);
         List<Map<String, @Nullable Object>> listed = list(client, changes, saved);
         plan.kept().forEach(kept -> warn(context, kept.path(), kept.reason()));
         KindCheck kinds = new KindCheck(context, saved, hasKinds, tree);

@@ -146,7 +146,7 @@ final class Shell implements VerbContext, Client.Listener {
         }
         StringWriter output = new StringWriter();
         StringWriter errors = new StringWriter();
-        // Picocli resets the fields of a command to their defaults before each line.
+        // Picocli resets the options of a command before each line. A command must have no other state.
         verbs.setOut(new PrintWriter(output, true));
         verbs.setErr(new PrintWriter(errors, true));
         int code = verbs.execute(words.toArray(new String[0]));

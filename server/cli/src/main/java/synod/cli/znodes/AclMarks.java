@@ -7,8 +7,12 @@ import synod.cli.client.ShellPaths;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
+import synod.client.ClientIdentity;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
+import synod.service.zookeeper.access.AccessControl;
+import synod.tree.Acl;
+import synod.tree.Identity;
 
 /** Reads and sets the mark of {@link synod.service.zookeeper.access.InheritedAcls} in the ACLs of a client. */
 final class AclMarks {
@@ -19,6 +23,27 @@ final class AclMarks {
     static List<AccessRule> with(List<AccessRule> acl, boolean isMarked) {
         return Stream.concat(acl.stream().filter(rule -> !rule.equals(MARK)), Stream.ofNullable(isMarked ? MARK : null))
                 .toList();
+    }
+
+    /** Returns true if a refused ACL has the mark, and no other entry explains the refusal. */
+    static boolean isOnlyDoubt(Client client, List<AccessRule> acl) throws InterruptedException {
+        if (!acl.contains(MARK)) {
+            return false;
+        }
+        List<Acl> entries = acl.stream()
+                .map(rule -> Acl.of(rule.permissions(), rule.scheme(), rule.id()))
+                .toList();
+        List<ClientIdentity> known = List.of();
+        try {
+            known = AccessControl.countAuth(entries) == 0 ? known : client.call(Call.whoAmI());
+        } catch (ServerErrorException e) {
+            // Only an old ZooKeeper lacks this request.
+            return true;
+        }
+        List<Identity> identities = known.stream()
+                .map(each -> Identity.of(each.scheme(), each.user()))
+                .toList();
+        return AccessControl.fix(entries, identities) != null;
     }
 
     /** Returns the nearest ancestor whose mark the session can see; null if there is none. */

@@ -133,7 +133,7 @@ public final class AclVerb implements Callable<Integer> {
         try {
             stat = context.client().call(Call.setAcl(znode, acl, expected));
         } catch (ServerErrorException e) {
-            if (acl.contains(AclMarks.MARK) && e.code() == ServerError.INVALID_ACL) {
+            if (e.code() == ServerError.INVALID_ACL && AclMarks.isOnlyDoubt(context.client(), acl)) {
                 context.warn("inherited ACLs need Synod 0.5 with Multi-Paxos, and a finished upgrade"
                         + (marks ? "" : ". Elsewhere, remove the mark with --no-inherit"));
             }

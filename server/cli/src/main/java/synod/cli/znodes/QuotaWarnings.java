@@ -19,17 +19,22 @@ record QuotaWarnings(VerbContext context) {
         Quota limits = entry.limits();
         checkLimits("count", limits.count(), limits.hardCount(), entry.used().count());
         checkLimits("bytes", limits.bytes(), limits.hardBytes(), entry.used().bytes());
+        warnIfMissing(context, entry.path(), "quota");
+        if (limits.hardCount() >= 0 || limits.hardBytes() >= 0) {
+            checkEnforcement();
+        }
+    }
+
+    /** A mistyped path would leave the real subtree without its limit. */
+    static void warnIfMissing(VerbContext context, String path, String limit) throws InterruptedException {
         try {
-            context.client().call(Call.exists(entry.path()));
+            context.client().call(Call.exists(path));
         } catch (ServerErrorException e) {
             if (e.code() == ServerError.NO_NODE) {
-                context.warn(HumanText.inline(entry.path()) + " does not exist; the quota applies when it is created");
+                context.warn(HumanText.inline(path) + " does not exist; the " + limit + " applies when it is created");
             } else if (e.code() != ServerError.NO_AUTH) {
                 throw e;
             }
-        }
-        if (limits.hardCount() >= 0 || limits.hardBytes() >= 0) {
-            checkEnforcement();
         }
     }
 

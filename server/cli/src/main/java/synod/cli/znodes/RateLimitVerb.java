@@ -168,6 +168,10 @@ public final class RateLimitVerb implements Callable<Integer> {
                     fields -> given.forEach((name, value) ->
                             fields.compute(name, (_, _) -> value.equals(-1L) ? null : value.toString())));
             print(List.of(entry), "");
+            context.out().flush();
+            if (isCountOnly == null && isCountOnly(entry)) {
+                context.warn("the limit still only counts: enforce it with --count-only=false");
+            }
         } catch (ServerErrorException e) {
             String reason = switch (e.code()) {
                 case NO_AUTH -> "only the super user may change limits: use --auth-file, or addauth in the shell";
@@ -176,6 +180,9 @@ public final class RateLimitVerb implements Callable<Integer> {
                 default -> throw e;
             };
             return new FailureHandler(context).refuse(reason, isJson);
+        }
+        if (checked.startsWith("/")) {
+            QuotaWarnings.warnIfMissing(context, checked, "limit");
         }
         // The servers that apply limits also take this write.
         if (!context.client().supports(Call.deleteRecursive("/unused", 1))) {

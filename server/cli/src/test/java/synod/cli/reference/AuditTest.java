@@ -185,7 +185,7 @@ final class AuditTest {
             server.admin().get("/commands/mirror_add?name=west&credentials=ann:secret-1&unknown=secret-2");
             awaitLine("audit", "user=super\t.*operation=admin.mirror_add\targuments=name=west\tresult=success");
             server.admin().send("POST", "/api/v1/tree/none?op=move&to=/synod/limits/principal/digest:ann:secret-3");
-            awaitLine("audit", "arguments=op=move to=/synod/limits/principal/digest:ann\tresult=");
+            awaitLine("audit", "arguments=path=/none op=move to=/synod/limits/principal/digest:ann\tresult=");
         }
     }
 

@@ -180,13 +180,15 @@ final class TeamCommandsTest {
 
     @Test
     void rateLimitsAreSetFieldByField() throws InterruptedException {
-        run(0, "rate-limit set /app/100% --rate 5000 --burst 9000");
+        assertThat(run(0, "rate-limit set /app/100% --rate 5000 --burst 9000")).contains("/app/100% does not exist");
         assertThat(run(0, "rate-limit set /app/100% --burst -1 --bytes 7 --count-only"))
                 .containsPattern("5,000 +- +7 .*count only +/app/100%");
         assertThat(client.call(Call.data("/synod/limits/subtree/app%2F100%25", false))
                         .data())
                 .asString()
                 .isEqualTo("rate=5000 bytes=7 dryRun=true");
+        assertThat(run(0, "rate-limit set /app/100% --rate 100")).contains("--count-only=false");
+        assertThat(run(0, "rate-limit set /app/100% --count-only=false")).doesNotContain("count");
         run(0, "rate-limit set x509:spiffe://example.org/shop --sessions 3");
         assertThat(Fields.at(server.json("rate-limit"), "target"))
                 .containsExactly("x509:spiffe://example.org/shop", "/app/100%");
@@ -220,6 +222,64 @@ final class TeamCommandsTest {
         run(0, "mv /c2/7 /seven");
         assertThat(run(0, "get /seven")).startsWith("v");
         assertThat(client.call(Call.stat("/c2/7"))).isEmpty();
+    }
+
+    @Test
+    void copyAndMoveWarnOfWhatBelongsToTheOldPath() throws InterruptedException {
+        createOpen("/t1", "/t2");
+        run(0, "acl --inherit /t1 " + TEAM);
+        run(0, "acl --inherit /t2 sasl:other:all");
+        createOpen("/t1/a", "/t1/a/b", "/t1/ab");
+        run(0, "quota set /t1/a/b --count 9");
+        run(0, "rate-limit set /t1/a/b --rate 9000");
+        run(0, "rate-limit set /t1/ab --rate 9000");
+
+        assertThat(run(0, "cp /t1/a /t1/copy")).doesNotContain("warning");
+        assertThat(run(0, "cp /t1/a /t2/copy"))
+                .contains("/t2/copy keeps the ACLs of /t1/a")
+                .doesNotContain("stays");
+        assertThat(run(0, "mv /t1/copy /t1/renamed")).doesNotContain("warning");
+        assertThat(run(0, "mv /t1/a /t2/a"))
+                .contains("keeps the ACLs", "quota at or below /t1/a stays", "rate limit of /t1/a/b stays")
+                .doesNotContain("/t1/ab");
+        run(0, "rate-limit remove /t1/a/b");
+        run(0, "rate-limit remove /t1/ab");
+    }
+
+    @Test
+    void aWrongEntryIsNotBlamedOnTheRelease() throws InterruptedException {
+        createOpen("/x");
+        assertThat(run(1, "acl --inherit /x x509:shop:cdrw")).contains("CN=").doesNotContain("upgrade");
+        CommandRun anonymous =
+                CommandRun.of(List.of("acl", "--inherit", "/x", "auth::all", "--server", server.address()));
+        assertThat(checked(1, anonymous)).contains("needs credentials").doesNotContain("upgrade");
+    }
+
+    @Test
+    void importWritesNothingIfAValueIsTooLong() throws Exception {
+        String text = """
+                {"path":"/big","data":null,"acl":["world:anyone:cdrwa"]}
+                {"path":"/big/v","data":"%s","encoding":"utf-8","acl":["world:anyone:cdrwa"]}
+                """;
+        int longest = 1_048_575 - 53;
+        Path file = Files.writeString(folder.resolve("big.json"), text.formatted("v".repeat(longest + 1)));
+        assertThat(run(0, "import " + file)).contains("--apply will be refused");
+        assertThat(run(1, "import --apply " + file))
+                .contains("/big/v has " + (longest + 1) + " bytes", "jute.maxbuffer=1048576")
+                .doesNotContain("repeat");
+        assertThat(client.call(Call.stat("/big"))).isEmpty();
+
+        Files.writeString(file, text.formatted("v".repeat(longest)));
+        run(0, "import --apply " + file);
+    }
+
+    @Test
+    void anAuthEntryIsImportedButNotReportedAsDrift() throws Exception {
+        Path file = Files.writeString(folder.resolve("auth.json"), """
+                {"path":"/auth","data":null,"acl":["auth::cdrwa"]}
+                """);
+        assertThat(run(0, "import --apply " + file)).contains("cannot be compared");
+        assertThat(run(2, "import --check " + file)).contains("auth::");
     }
 
     @Test

@@ -65,7 +65,7 @@ final class SubtreeTextTest {
     @Test
     void refusalNamesTheLineAndTheReason() {
         assertRefused(line("/a/b").substring(0, 20), "not JSON");
-        assertRefused("{\"path\":\"/a/b\"}", "needs path, data and acl");
+        assertRefused("{\"path\":\"/a/b\"}", "needs path, data with its encoding, and acl");
         assertRefused(line("/other/b"), "the parent of /other/b must be in an earlier line");
         assertRefused(line("/"), "the parent of / must be in an earlier line");
         assertRefused(line("/a/b").replace("base64", "hex"), "utf-8 or base64");

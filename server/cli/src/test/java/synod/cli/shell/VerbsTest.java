@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +84,30 @@ final class VerbsTest {
     void reportsUserErrorsInOneLine(String verb, String words, String expected) {
         assertThat(run(verb, words.split(" "))).isEqualTo(2);
         assertThat(err()).startsWith("synod: ").contains(expected).hasLineCount(1);
+    }
+
+    /** A shell has one object for each command, and Picocli resets only the fields that it fills. */
+    @Test
+    void commandsOfTheShellKeepNoStateBetweenLines() {
+        assertThat(Verbs.ofShell(Verbs.ALL).values().stream().flatMap(verb -> stateOf(ClientCommands.typeOf(verb))))
+                .isEmpty();
+    }
+
+    private static Stream<Field> stateOf(Class<?> type) {
+        Stream<Field> own = Stream.of(type.getDeclaredFields())
+                .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                .flatMap(field -> {
+                    if (field.isAnnotationPresent(CommandLine.Mixin.class)) {
+                        return stateOf(field.getType());
+                    }
+                    boolean isFilled = Stream.of(field.getAnnotations())
+                            .anyMatch(each -> each.annotationType().getEnclosingClass() == CommandLine.class);
+                    boolean isFixed = Modifier.isFinal(field.getModifiers())
+                            && (field.getType() == VerbContext.class || field.getType() == String.class);
+                    return isFilled || isFixed ? Stream.empty() : Stream.of(field);
+                });
+        Class<?> parent = type.getSuperclass();
+        return parent == null ? own : Stream.concat(own, stateOf(parent));
     }
 
     @Test

@@ -461,6 +461,7 @@ public final class ServerFourLetterData implements FourLetterData {
         if (replica != null) {
             ClientMemory.Use data = replica.figures().memory().data();
             lines.add("roomBytes=" + Math.max(0, data.limitBytes() - data.bytes()));
+            lines.add("maxRequestBytes=" + configuration.gateway().maxFrameBytes());
         }
         if (overview.valueOf(Overview.Fact.OUTAGE) instanceof String outage) {
             lines.add("outage=" + outage);

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.Freshness;
@@ -45,7 +46,7 @@ public final class AdminCallers {
      *
      * @param user the name of the caller; null if it is unknown
      * @param address the IP address of the caller
-     * @param arguments those of an allowed command that its route declares, each as {@code name=value}, without secrets
+     * @param arguments the path of an allowed command and the arguments that its route declares, each as {@code name=value}, without secrets
      */
     public record Attempt(
             @Nullable String user, String address, String command, List<String> arguments, boolean isAllowed) {}
@@ -215,7 +216,7 @@ public final class AdminCallers {
             // The path after the prefix of an admin's route names its subject, such as a session.
             String subject = needed.role == AdminRole.ADMIN ? request.rest().substring(1) : "";
             String operation = (needed.purpose.isPreview ? "preview." : "admin.") + request.name() + subject;
-            List<String> arguments = refusal == null ? auditedArguments(request, needed.purpose) : List.of();
+            List<String> arguments = refusal == null ? auditedArguments(request, needed) : List.of();
             listener.accept(new Attempt(decision.user, request.address(), operation, arguments, refusal == null));
         }
         if (refusal == null) {
@@ -225,10 +226,13 @@ public final class AdminCallers {
         }
     }
 
-    private static List<String> auditedArguments(AdminRequest request, Purpose purpose) {
-        return purpose.arguments.stream()
+    private static List<String> auditedArguments(AdminRequest request, Need needed) {
+        // The operation of an admin's route has the path already.
+        boolean hasPath = needed.role != AdminRole.ADMIN && request.name().endsWith("/");
+        Stream<String> declared = needed.purpose.arguments.stream()
                 .filter(name -> request.arguments().containsKey(name) && !SECRET_ARGUMENTS.contains(name))
-                .map(name -> name + "=" + request.arguments().get(name))
+                .map(name -> name + "=" + request.arguments().get(name));
+        return Stream.concat(Stream.ofNullable(hasPath ? "path=" + request.rest() : null), declared)
                 .toList();
     }
 
