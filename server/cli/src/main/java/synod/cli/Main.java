@@ -14,11 +14,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
+import synod.cli.client.Durations;
 import synod.cli.client.LocaleText;
 import synod.cli.client.UsageException;
 import synod.cli.output.HumanText;
@@ -286,6 +288,17 @@ public final class Main implements Runnable {
                                                 line.getCommandSpec().qualifiedName(),
                                                 word,
                                                 line.getSubcommands().keySet())));
+                return CommandLine.ExitCode.USAGE;
+            }
+            List<String> durations = line.getCommandSpec().options().stream()
+                    .filter(option -> option.paramLabel().equals(Durations.LABEL))
+                    .map(OptionSpec::longestName)
+                    .sorted()
+                    .toList();
+            if (!durations.isEmpty()
+                    && failure instanceof UnmatchedArgumentException unknown
+                    && unknown.getUnmatched().stream().anyMatch(word -> word.matches("--timeout(=.*)?"))) {
+                line.getErr().println("synod: this command has no --timeout; use " + String.join(" or ", durations));
                 return CommandLine.ExitCode.USAGE;
             }
             return others.handleParseException(failure, args);

@@ -339,6 +339,23 @@ final class TreeApiTest extends ApiTestCase {
     }
 
     @Test
+    void anEphemeralZnodeIsNeitherCopiedNorMoved() throws IOException {
+        Server server = alone("");
+        try (Wire wire = session(server)) {
+            write(wire, "/a", "x");
+            byte[] ephemeral = create("/a/own", "x");
+            // The request ends with its flags.
+            ephemeral[ephemeral.length - 1] = 1;
+            wire.sendFrame(ephemeral);
+            wire.receiveFrame();
+            assertRefused(ask(server, operator, "POST tree/a/own?op=copy&to=/b"), 409, "ephemeral");
+            assertRefused(ask(server, operator, "POST tree/a?op=move&to=/b"), 409, "ephemeral");
+            assertThat(ok(server, operator, "POST tree/a?op=copy&to=/b").field("copied"))
+                    .isEqualTo("1");
+        }
+    }
+
+    @Test
     void wrongInputGetsAPreciseError() throws IOException {
         Server server = alone("");
         writeAll(server, List.of("/a"));

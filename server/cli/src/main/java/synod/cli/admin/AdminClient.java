@@ -29,6 +29,7 @@ import synod.feature.backup.BackupWriter;
 import synod.kernel.Bytes;
 import synod.kernel.JsonPart;
 import synod.server.files.TransferException;
+import synod.server.http.AdminAnswer;
 import synod.server.json.JsonReader;
 import synod.server.security.Tls;
 import synod.server.state.HealthPages;
@@ -394,13 +395,7 @@ public final class AdminClient {
             }
             String size = answer.header("snapshot_size");
             if (size == null) {
-                // As in ZooKeeper, this refusal has the status 200.
-                throw new AdminException(
-                        AdminException.FAILED,
-                        "the server refused: it does not serve clients. "
-                                + (mayBeStale
-                                        ? "It has not loaded any data, or is too old for --stale"
-                                        : WITHOUT_QUORUM));
+                throw new AdminException(AdminException.FAILED, whyNoBackup(answer, mayBeStale));
             }
             Path file = Files.isDirectory(target) ? target.resolve(name(answer).toString()) : target;
             save(answer, file, Long.parseLong(size));
@@ -408,6 +403,15 @@ public final class AdminClient {
         } catch (IOException e) {
             throw failure("no backup", e);
         }
+    }
+
+    /** As in ZooKeeper, the refusal of a server that does not serve has the status 200. So has any page of another program. */
+    private String whyNoBackup(InputStream body, boolean mayBeStale) throws IOException {
+        if (!new String(body.readNBytes(PIECE_BYTES), StandardCharsets.UTF_8).contains(AdminAnswer.NOT_SERVING)) {
+            return "the answer of " + address + " is no backup. Check that this is the admin.serverPort of Synod";
+        }
+        return "the server refused: it does not serve clients. "
+                + (mayBeStale ? "It has not loaded any data, or is too old for --stale" : WITHOUT_QUORUM);
     }
 
     private static void save(InputStream body, Path file, long length) throws IOException, TransferException {

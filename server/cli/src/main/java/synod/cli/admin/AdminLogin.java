@@ -14,6 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.LocalEnsemble;
+import synod.cli.client.SecretFile;
 import synod.cli.client.ServerOption;
 import synod.cli.client.TlsOptions;
 import synod.cli.client.UsageException;
@@ -181,8 +182,7 @@ public final class AdminLogin {
         }
         AdminClient.Network shared = network;
         if (shared == null) {
-            String usual = ConnectionOptions.defaultAuthFile();
-            Path file = authFile == null && usual != null ? Path.of(usual) : authFile;
+            String file = authFile == null ? ConnectionOptions.defaultAuthFile() : authFile.toString();
             authorization = file == null ? null : authorization(file);
             shared = new AdminClient.Network(
                     // Without TLS options, only an address with https:// pays for loading TLS.
@@ -211,7 +211,9 @@ public final class AdminLogin {
     }
 
     /** Returns the token of a file, or else its first other login. The passwords of SASL never leave in a header. */
-    private @Nullable String authorization(Path file) {
+    private @Nullable String authorization(String name) {
+        String source = authFile == null ? "SYNOD_AUTH_FILE" : "--auth-file";
+        Path file = checked(() -> SecretFile.named(source, name));
         List<String> lines;
         try {
             lines = TypedText.read(file)
@@ -221,9 +223,7 @@ public final class AdminLogin {
                     .toList();
         } catch (IOException e) {
             throw new AdminException(
-                    AdminException.USAGE,
-                    "cannot read " + (authFile == null ? "SYNOD_AUTH_FILE" : "--auth-file") + ": "
-                            + HumanText.inline(e.toString()));
+                    AdminException.USAGE, "cannot read " + source + ": " + HumanText.inline(e.toString()));
         }
         String chosen = lines.stream()
                 .filter(ConnectionOptions::isToken)

@@ -1,5 +1,6 @@
 package synod.cli.admin;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.client.LocalEnsemble;
+import synod.cli.client.SecretFile;
 import synod.cli.client.ServerOption;
 import synod.cli.client.UsageException;
 import synod.cli.output.JsonOption;
@@ -126,8 +128,9 @@ public final class TokenVerb {
             try {
                 return source == null
                         ? null
-                        : AdminTokens.checkedSecret(
-                                TypedText.read(source).strip().replaceFirst("^bearer:", ""));
+                        : AdminTokens.checkedSecret(TypedText.read(SecretFile.named("--from", source.toString()))
+                                .strip()
+                                .replaceFirst("^bearer:", ""));
             } catch (IOException e) {
                 throw new IllegalArgumentException("cannot read --from: " + e, e);
             }
@@ -209,9 +212,11 @@ public final class TokenVerb {
         return change(location, file -> {
             AdminRole role = token.role();
             String given = token.secret();
-            AdminTokens.Created created =
-                    file.tokens().with(name, role, given == null ? AdminTokens.newSecret() : given);
-            file.write(created.all());
+            AdminTokens.Created created;
+            try (Closeable _ = file.lock()) {
+                created = file.read().with(name, role, given == null ? AdminTokens.newSecret() : given);
+                file.write(created.all());
+            }
             if (created.all().revokes(created.secret())) {
                 // Not a failure: a pod adds the token of its secret at each start, and must start after a revocation
                 // too.
@@ -233,7 +238,9 @@ public final class TokenVerb {
                 throw new IllegalArgumentException(
                         file.path() + " has no token of " + name + ". For an issued token, use synod token revoke");
             }
-            file.write(file.tokens().without(name));
+            try (Closeable _ = file.lock()) {
+                file.write(file.read().without(name));
+            }
             sayOnlyHere(location, "Other servers may still accept the token. To end it on all, use synod token revoke");
         });
     }
@@ -284,7 +291,7 @@ public final class TokenVerb {
         try {
             request.run();
             return ExitCode.OK;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | UsageException e) {
             return usage(String.valueOf(e.getMessage()));
         } catch (AdminException e) {
             err().println("synod: " + e.getMessage());

@@ -134,6 +134,7 @@ public final class ConnectionOptions {
         List<String> all = new ArrayList<>(auths);
         String file = authFile == null && auths.isEmpty() ? defaultAuthFile() : authFile;
         if (file != null) {
+            SecretFile.named(authFile == null ? "SYNOD_AUTH_FILE" : "--auth-file", file);
             TypedText.decode(file, InputLimit.ofRequest().read(file))
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))

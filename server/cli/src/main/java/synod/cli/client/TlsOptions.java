@@ -118,10 +118,14 @@ public final class TlsOptions {
         }
         String type = StoreType.nameOfFile(file);
         if (type == null) {
+            // The value can be a private key in place of its file.
             throw new UsageException(
-                    option + ": unknown type of " + file + "; the name must end with .pem, .p12, .pfx, .jks or .bcfks");
+                    option + ": unknown type; the name of the file must end with .pem, .p12, .pfx, .jks or .bcfks");
         }
         Path secret = file(passwordFile, "SYNOD_TLS_PASSWORD_FILE");
+        if (secret != null) {
+            SecretFile.named(passwordFile == null ? "SYNOD_TLS_PASSWORD_FILE" : PASSWORD, secret.toString());
+        }
         return new StoreFile(
                 option,
                 "the file name extension",

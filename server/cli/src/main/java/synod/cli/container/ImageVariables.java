@@ -41,7 +41,9 @@ final class ImageVariables {
         } catch (UnreadableTextException e) {
             throw new SetupException(name + FILE + ": " + e.getMessage());
         } catch (IOException e) {
-            throw new SetupException(name + FILE + " names " + file + ", which cannot be read ("
+            // The value can be the password in place of its file.
+            String shown = name.contains("PASSWORD") ? "a file" : file;
+            throw new SetupException(name + FILE + " names " + shown + ", which cannot be read ("
                     + e.getClass().getSimpleName() + "). Mount it, and allow the user of the container to read it");
         }
     }

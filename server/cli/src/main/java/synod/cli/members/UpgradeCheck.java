@@ -95,8 +95,9 @@ final class UpgradeCheck {
      * @param metrics the page {@code /metrics} of each address
      * @param members the numbers of all members
      * @param release the release to which the servers are upgraded
+     * @param hasSilentServer true if a server that the user has named does not answer
      */
-    UpgradeCheck(Map<String, String> metrics, List<Long> members, String release) {
+    UpgradeCheck(Map<String, String> metrics, List<Long> members, String release, boolean hasSilentServer) {
         this.release = release;
         metrics.forEach((address, text) -> {
             Scrape server = new Scrape(text);
@@ -110,7 +111,7 @@ final class UpgradeCheck {
         servers.forEach(this::checkServer);
         checkLimits();
         noteSettings();
-        checkEnsemble(members);
+        checkEnsemble(members, hasSilentServer);
     }
 
     /** Compares the use of the ensemble with the limits that this release derives from the heap of each server. */
@@ -200,14 +201,16 @@ final class UpgradeCheck {
         }
     }
 
-    private void checkEnsemble(List<Long> members) {
+    private void checkEnsemble(List<Long> members, boolean hasSilentServer) {
         if (servers.stream().map(server -> server.info("ensemble")).distinct().count() > 1) {
             problems.add("the servers belong to different ensembles: correct --server or --admin");
         }
         for (long member : members) {
             if (servers.stream().noneMatch(server -> server.info("member").equals(Long.toString(member)))) {
                 problems.add("server " + member
-                        + " has not answered: stop no other server. Start it, or name it with --server or --admin");
+                        + (hasSilentServer
+                                ? " has not answered: stop no other server. Start it, or name it with --server or --admin"
+                                : " was not checked: name all servers with --server or --admin"));
             }
         }
         if (problems.isEmpty()

@@ -153,7 +153,8 @@ public final class UpgradeVerb {
         UpgradeCheck check = new UpgradeCheck(
                 metrics,
                 status.servers().stream().map(UpgradeStatus.Server::id).toList(),
-                Release.current().build());
+                Release.current().build(),
+                hasSilentServer);
         // The log of ZAB has no level to raise.
         if (status.level() < FeatureLevel.LOWEST_SERVED
                 && !clients.getFirst().run("migration").is("protocol", "zab")) {

@@ -14,7 +14,7 @@ import synod.server.config.EditDistance;
 public final class UnknownVerb {
     private static final int MAX_WRONG_LETTERS = 2;
 
-    /** Commands of ZooKeeper's shell that have another name here, each with the line to use. */
+    /** Commands of ZooKeeper's shell or of Unix that have another name here, each with the line to use. */
     private static final Map<String, String> EQUIVALENTS = equivalents();
 
     /** Commands of ZooKeeper's shell without an equivalent, each with an explanation. */
@@ -28,6 +28,8 @@ public final class UnknownVerb {
         all.put("setAcl", "acl PATH SCHEME:ID:PERMISSIONS");
         all.put("deleteall", "delete --recursive PATH");
         all.put("rmr", "delete --recursive PATH");
+        all.put("rm", "delete PATH");
+        all.put("rmdir", "delete PATH");
         all.put("ls2", "ls -l PATH");
         all.put("getEphemerals", "ephemerals");
         all.put("getAllChildrenNumber", "count PATH");
@@ -88,6 +90,8 @@ public final class UnknownVerb {
         }
         List<String> known = new ArrayList<>(verbs);
         known.addAll(EQUIVALENTS.keySet());
+        // Many short words are near this one, and a guess must not delete a subtree.
+        known.remove("rmr");
         String nearest = nearest(word, known);
         if (nearest == null) {
             return start + otherwise;

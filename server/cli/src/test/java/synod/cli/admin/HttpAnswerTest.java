@@ -108,6 +108,16 @@ final class HttpAnswerTest {
     }
 
     @Test
+    void aPageOfAnotherProgramIsNoRefusalOfABackup(@TempDir Path folder) {
+        answer("HTTP/1.1 200 OK|Content-Length: 2||{}", false);
+
+        CommandRun run = CommandRun.of(List.of("backup", "save", folder.toString(), "--admin", address));
+
+        assertThat(run.text()).contains("is no backup").doesNotContain("does not serve");
+        assertThat(run.code()).isOne();
+    }
+
+    @Test
     void interruptEndsTheWaitAndAWordCannotEndTheRequestLine() {
         answer("HTTP/1.1 200 OK|", true);
         FutureTask<JsonPart> call =

@@ -9,6 +9,12 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,5 +86,28 @@ final class TokenVerbTest {
         file.reload();
         assertThat(file.entryOf("Bearer " + token)).isNotNull();
         assertThat(output + Files.readString(file.path())).contains("32 to 512").doesNotContain(token.substring(1));
+    }
+
+    @Test
+    @Tag("full")
+    void simultaneousChangesKeepEachToken() throws Exception {
+        List<Callable<Integer>> commands = new ArrayList<>();
+        for (String name : List.of("a", "b", "c")) {
+            commands.add(() -> quietly(new LoginVerb(), "ada", "--admin=127.0.0.1:1", "--data-dir=" + folder));
+            commands.add(() -> quietly(new TokenVerb(), "create", name, "--role=admin", "--data-dir=" + folder));
+        }
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            for (Future<Integer> code : threads.invokeAll(commands)) {
+                assertThat(code.get()).isZero();
+            }
+        }
+        assertThat(new TokenFile(folder.resolve(TokenFile.NAME)).read().entries())
+                .hasSize(6);
+        assertThat(folder.resolve(TokenFile.NAME + ".lock")).doesNotExist();
+    }
+
+    private int quietly(Object verb, String... words) {
+        PrintWriter out = new PrintWriter(output, true);
+        return new CommandLine(verb).setOut(out).setErr(out).execute(words);
     }
 }

@@ -35,7 +35,7 @@ class UpgradeCheckTest {
 
     @Test
     void observersGoFirstAndTheLeaderLast() {
-        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).lines())
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW, false).lines())
                 .contains("1       leader      ok       1.0")
                 .endsWith(
                         "There is no scheduled backup: take one with synod backup save.",
@@ -45,18 +45,18 @@ class UpgradeCheckTest {
     @Test
     void upgradedServersLeaveTheOrder() {
         metrics.put("b", page(2, "follower").replace("1.0", NEW));
-        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).lines())
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW, false).lines())
                 .endsWith("Upgrade the servers in this order: 4, 3, 1.");
 
         metrics.replaceAll((address, page) -> page.replace("1.0", NEW));
-        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).lines())
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW, false).lines())
                 .endsWith("All servers run this release already. The order for a restart is 4, 2, 3, 1.");
     }
 
     @Test
     void settingsOfTheRemainingServersAreReportedAsNotChecked() {
         metrics.put("b", page(2, "follower").replace("1.0", NEW));
-        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW);
+        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW, false);
 
         assertThat(check.problems()).isEmpty();
         assertThat(check.lines())
@@ -69,7 +69,7 @@ class UpgradeCheckTest {
     @Test
     void commitTellsTwoBuildsApart() {
         metrics.put("b", page(2, "follower").replace(",java=", ",commit=\"3cfc6202\",java="));
-        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).lines())
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW, false).lines())
                 .contains("2       follower    ok       1.0-3cfc6202", "3       follower    ok       1.0");
     }
 
@@ -85,7 +85,7 @@ class UpgradeCheckTest {
     })
     void problemIsNamedInsteadOfAnOrder(String good, String bad, String problem) {
         metrics.put("b", page(2, "follower").replace(good, bad));
-        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW);
+        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW, false);
 
         assertThat(check.problems()).first().asString().contains(problem);
         assertThat(check.lines()).noneMatch(line -> line.contains("in this order"));
@@ -95,7 +95,7 @@ class UpgradeCheckTest {
     private UpgradeCheck checkWith(String figures) {
         String heap = "jvm_memory_bytes_max{area=\"heap\"} 2.68435456E8\n";
         metrics.replaceAll((address, page) -> page + heap + figures.replace(", ", "\n") + "\n");
-        return new UpgradeCheck(metrics, MEMBERS, NEW);
+        return new UpgradeCheck(metrics, MEMBERS, NEW, false);
     }
 
     @ParameterizedTest
@@ -113,7 +113,7 @@ class UpgradeCheckTest {
         assertThat(check.lines()).endsWith("Restart the servers in this order: 4, 2, 3, 1.");
         long advised = Long.parseLong(check.problems().get(0).replaceFirst(".*-Xmx([0-9]+)m", "$1")) << 20;
         metrics.replaceAll((address, page) -> page.replace("2.68435456E8", Long.toString(advised)));
-        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).problems()).isEmpty();
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW, false).problems()).isEmpty();
     }
 
     @ParameterizedTest
@@ -163,7 +163,7 @@ class UpgradeCheckTest {
         long advised = advisedMiB(check);
         assertThat(advised).isGreaterThan(256);
         metrics.replaceAll((address, page) -> page.replace("2.68435456E8", Long.toString(advised << 20)));
-        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).problems()).isEmpty();
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW, false).problems()).isEmpty();
     }
 
     @ParameterizedTest
@@ -220,16 +220,16 @@ class UpgradeCheckTest {
     void everyMemberMustBeAsked() {
         metrics.remove("d");
 
-        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).problems())
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW, false).problems())
                 .singleElement()
                 .asString()
-                .startsWith("server 4 has not answered");
+                .startsWith("server 4 was not checked");
     }
 
     @ParameterizedTest
     @CsvSource({"1, true", "5, true", "6, false"})
     void levelBelowTheServedOneIsAProblem(long level, boolean isProblem) {
-        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW);
+        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW, false);
 
         check.checkLevel(level);
 

@@ -36,6 +36,9 @@ final class UnknownVerbTest {
             getAcl    | use: synod acl PATH
             GETACL    | use: synod acl PATH
             rmr       | use: synod delete --recursive PATH
+            rm        | use: synod delete PATH
+            rmdir     | use: synod delete PATH
+            rmm       | use: synod delete PATH
             delteall  | use: synod delete --recursive PATH
             gte       | did you mean synod get?
             craete    | did you mean synod create?

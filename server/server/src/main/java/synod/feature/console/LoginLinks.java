@@ -1,5 +1,6 @@
 package synod.feature.console;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -41,16 +42,18 @@ public final class LoginLinks {
      */
     public String create(String console, String name, AdminRole role, Instant now) throws IOException {
         TokenFile tokens = new TokenFile(tokenFile);
-        AdminTokens.Created created = tokens.read().withLogin(name, role);
-        String token = created.secret();
-        String code = token.substring(0, token.length() / 2);
-        deleteExpired(now);
-        tokens.write(created.all());
-        Path file = fileOf(code);
-        DurableFile.secret(file).orNewLike(tokenFile).replace(token.substring(code.length()));
-        Files.setLastModifiedTime(file, FileTime.from(now));
-        // Browsers do not send the fragment, so the code reaches no log of a proxy.
-        return console + "/#/login?code=" + code;
+        try (Closeable _ = tokens.lock()) {
+            AdminTokens.Created created = tokens.read().withLogin(name, role);
+            String token = created.secret();
+            String code = token.substring(0, token.length() / 2);
+            deleteExpired(now);
+            tokens.write(created.all());
+            Path file = fileOf(code);
+            DurableFile.secret(file).orNewLike(tokenFile).replace(token.substring(code.length()));
+            Files.setLastModifiedTime(file, FileTime.from(now));
+            // Browsers do not send the fragment, so the code reaches no log of a proxy.
+            return console + "/#/login?code=" + code;
+        }
     }
 
     /** Uses up a link and returns its token; null if the link is wrong, used or expired. Not for an event loop. */

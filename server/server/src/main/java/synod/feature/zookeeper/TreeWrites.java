@@ -215,9 +215,15 @@ final class TreeWrites {
         Bytes target = target(call);
         Piece piece = new Piece();
         VisibleWalk walk = new VisibleWalk(call).resumed();
+        VisibleWalk.Visitor collect = row -> {
+            if (row.isEphemeral() && row.path().equals(call.path())) {
+                throw ofSession(row, "copied");
+            }
+            return row.isEphemeral() || addCopy(piece, call, target, row);
+        };
         walk.run(
                 work,
-                row -> row.isEphemeral() || addCopy(piece, call, target, row),
+                collect,
                 () -> sender.send(
                         call,
                         piece.requests(),
@@ -233,10 +239,7 @@ final class TreeWrites {
         ArrayDeque<Request> deletes = new ArrayDeque<>();
         VisibleWalk.Visitor collect = row -> {
             if (row.isEphemeral()) {
-                throw new ApiException(
-                        ApiException.CONFLICT,
-                        "ephemeral",
-                        Paths.text(row.path()) + " belongs to a session and cannot be moved");
+                throw ofSession(row, "moved");
             }
             deletes.addFirst(new Request.Delete(row.path(), row.version()));
             return addCopy(piece, call, target, row);
@@ -254,6 +257,13 @@ final class TreeWrites {
             piece.parts.addAll(deletes);
             sender.send(call, piece.requests(), reply -> JsonObject.of("moved", deletes.size()));
         });
+    }
+
+    private static ApiException ofSession(ZnodeRow row, String action) {
+        return new ApiException(
+                ApiException.CONFLICT,
+                "ephemeral",
+                Paths.text(row.path()) + " belongs to a session and cannot be " + action);
     }
 
     private static void refuseHidden(VisibleWalk walk, ApiCall call) {

@@ -1,9 +1,13 @@
 package synod.server.http;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,6 +22,11 @@ public final class TokenFile {
     public static final String NAME = AdminAccess.TOKEN_FILE;
 
     private static final Logger log = LoggerFactory.getLogger("admin");
+
+    /** A change takes milliseconds, so a lock that lasts this long is that of a killed process. */
+    private static final Duration LOCK_WAIT = Duration.ofSeconds(10);
+
+    private static final Duration LOCK_POLL = Duration.ofMillis(10);
 
     private final Path path;
     private String text = "";
@@ -55,6 +64,32 @@ public final class TokenFile {
         }
         isUnreadable = false;
         use(latest);
+    }
+
+    /**
+     * Keeps other writers out from {@link #read} to {@link #write}. The lock is a file that exists only meanwhile: a lasting one could
+     * belong to root, and the user of the server could not open it.
+     */
+    public Closeable lock() throws IOException {
+        Path lock = path.resolveSibling(path.getFileName() + ".lock");
+        if (!Files.isWritable(path.resolveSibling("."))) {
+            // The write reports this, unless the file is a link to another folder.
+            return () -> {};
+        }
+        long start = System.nanoTime();
+        while (!create(lock) && System.nanoTime() - start < LOCK_WAIT.toNanos()) {
+            LockSupport.parkNanos(LOCK_POLL.toNanos());
+        }
+        return () -> Files.deleteIfExists(lock);
+    }
+
+    private static boolean create(Path lock) throws IOException {
+        try {
+            Files.createFile(lock);
+            return true;
+        } catch (FileAlreadyExistsException e) {
+            return false;
+        }
     }
 
     /**
@@ -98,7 +133,9 @@ public final class TokenFile {
     boolean markRevoked(Predicate<AdminTokens.Entry> isRevoked) {
         try {
             if (tokens.entries().stream().anyMatch(isRevoked)) {
-                write(read().withRevoked(isRevoked));
+                try (Closeable _ = lock()) {
+                    write(read().withRevoked(isRevoked));
+                }
                 reload();
             }
             isUnwritable = false;

@@ -28,7 +28,7 @@ function Navigation({current, isOpen, onHelp}) {
         h('div.side-end',
             HAS_SITE
                 ? h(SiteLink, {page: ''}, h(Icon, {name: 'learn'}), 'Playground and manual')
-                : h('p.muted', 'This build has no playground and no manual. A checkout builds them in its first minutes: reload then.'),
+                : h('p.muted', 'This build has no playground and no manual. A checkout builds them in its first minutes, unless SYNOD_PLAYGROUND=no is set.'),
             h('button', {onClick: onHelp}, h(Icon, {name: 'keys'}), 'Shortcuts'),
             h(ThemeSwitch),
             h('button', {onClick: () => leaving.run(logOut)}, h(Icon, {name: 'leave'}), 'Log out'),

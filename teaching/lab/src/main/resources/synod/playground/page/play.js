@@ -40,14 +40,16 @@ const page = {
    * (at), the moment at which the person has left a tour (left), and the process whose view is shown. A scenario may have a step.
    */
   async openLink(hash) {
-    const parts = new Map(hash.split("&").map(part => [part.split("=")[0], part.slice(part.indexOf("=") + 1)]));
+    // A link from a text can take the punctuation after it along. The length marks the end of a run.
+    const link = hash.includes("run=") ? hash : hash.replace(/[.,;:!?)\]]+$/, "");
+    const parts = new Map(link.split("&").map(part => [part.split("=")[0], part.slice(part.indexOf("=") + 1)]));
     const number = name => /^\d+$/.test(parts.get(name)) ? Number(parts.get(name)) : null;
     const exercise = synodLibrary.exercises.find(each => parts.has(each.name));
     const recorded = synodLibrary.scenarios.find(each => each.name === parts.get("scenario"));
     if (!exercise && !recorded && !parts.has("run")) {
       throw new Error("the link names no challenge, protocol or recorded run of this site");
     }
-    const text = parts.has("run") ? Run.decode(parts.get("run")) : null;
+    const text = parts.has("run") ? Run.decode(parts.get("run")).slice(0, number("length") ?? undefined) : null;
     if ((text ?? "").length < number("length")) {
       throw new Error("the end of the run is missing");
     }

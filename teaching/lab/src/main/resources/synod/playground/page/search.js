@@ -16,6 +16,10 @@
   /** Splits names such as synod.durability into their parts. Chinese has no spaces, so each of its characters is a word. */
   const wordsOf = text => text.toLowerCase().replace(/\p{Script=Han}/gu, ' $& ').match(/[\p{L}\p{N}]+/gu) ?? [];
 
+  /** Returns what a manual would quote of a pasted line: without its time, level, thread and logger, and the package of an exception. */
+  const messageOf = line => line.replace(/^.*?\d:\d\d.*?\b(TRACE|DEBUG|INFO|WARN|ERROR)\b(\s*\[[^\]]*\])*(.*? - )?/, '')
+    .replace(/\b([a-z]\w*\.)+(\w+\$)?(?=[A-Z]\w*(Exception|Error)\b)/g, '').trim() || line.trim();
+
   async function buildIndex() {
     await Promise.all([load('search/lunr.js'), load('search/sections.js')]);
     const builder = new lunr.Builder();
@@ -64,6 +68,14 @@
     return /^(internals\/|architecture|changelog)/.test(link) ? exactness / 3 : exactness;
   }
 
+  /** A section that names the exception of a pasted line, or quotes several of its words in a row, is about that line. */
+  function quotation([, , heading, text], words) {
+    const all = ` ${wordsOf(`${heading} ${text}`).join(' ')} `;
+    const quoted = words.filter((_, i) => i >= 2 && all.includes(` ${words.slice(i - 2, i + 1).join(' ')} `)).length;
+    const isNamed = words.some(word => /.(exception|error)$/.test(word) && all.includes(` ${word} `));
+    return (1 + quoted) * (isNamed ? 8 : 1);
+  }
+
   function element(name, properties, ...children) {
     const created = Object.assign(document.createElement(name), properties);
     created.append(...children);
@@ -81,10 +93,10 @@
   }
 
   function show(index) {
-    const phrase = input.value.trim().toLowerCase();
+    const phrase = messageOf(input.value).toLowerCase();
     const words = wordsOf(phrase);
     const hits = (words.length > 0 ? matches(index, words) : [])
-      .map(hit => ({...hit, score: hit.score * hit.share ** 2 * weight(hit.section, phrase)}))
+      .map(hit => ({...hit, score: hit.score * hit.share ** 2 * weight(hit.section, phrase) * quotation(hit.section, words.slice(0, MAX_WORDS))}))
       .sort((one, other) => other.score - one.score);
     status.textContent = hits.length === 0 ? 'No section has any of these words.'
       : hits.every(hit => hit.share < 1) ? 'No section has all of these words. These are the closest:'

@@ -119,6 +119,9 @@ final class ManualIT {
         "KeeperErrorCode = ConnectionLoss for /app, reference/errors.html#entry:ConnectionLossException",
         "org.apache.zookeeper.KeeperException$NoNodeException: KeeperErrorCode = NoNode for /shop/17, reference/errors.html#entry:NoNodeException",
         "KeeperErrorCode = ConnectionLoss for /app, operate/troubleshooting.html#connectionloss",
+        "'2027-01-10 03:11:02,123 [myid:] - WARN  [main-SendThread(db1:2181):o.a.z.ClientCnxn@1257] - Client session timed out, have not heard from server in 26679ms for session id 0x100007a', reference/errors.html#client-log-messages",
+        "java.net.BindException: Address already in use, operate/troubleshooting.html#exit-codes",
+        "java.lang.OutOfMemoryError: Java heap space, operate/troubleshooting.html#exit-codes",
         "分布式事务, learn/zh-cn.html",
         "活锁, learn/zh-cn.html"
     })

@@ -450,6 +450,8 @@ final class PlaygroundIT {
         page.move("crash B");
         page.press("#show-share");
         String link = page.value("byId('link').value").asText();
+        page.open(link + ").");
+        assertThat(page.text("[data-name=B]")).contains("crashed");
         page.open(link.substring(0, link.lastIndexOf('/')));
         assertThat(page.text("#open-error")).contains("the end of the run is missing");
     }
