@@ -54,8 +54,6 @@
     <site.skip>true</site.skip>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <!-- The newest WebJar. -->
-    <axe.version>4.6.3</axe.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <awaitility.version>4.4.1</awaitility.version>
     <clickhouse.version>0.11.3</clickhouse.version>

@@ -82,13 +82,6 @@
       <version>${snakeyaml.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Checks the accessibility of pages in a browser. -->
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>axe-core</artifactId>
-      <version>${axe.version}</version>
-      <scope>test</scope>
-    </dependency>
     <!-- A key distribution center for logins with Kerberos. Its shell, and what that draws in, is of no use here. -->
     <dependency>
       <groupId>org.apache.kerby</groupId>
