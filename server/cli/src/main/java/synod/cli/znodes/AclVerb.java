@@ -139,7 +139,8 @@ public final class AclVerb implements Callable<Integer> {
             }
             throw e;
         }
-        if (unmarks && AclMarks.above(context.client(), znode) instanceof String marked) {
+        String marked = unmarks ? AclMarks.above(context.client(), znode) : null;
+        if (marked != null) {
             context.warn("new znodes still inherit their ACLs, because " + HumanText.inline(marked) + " has the mark");
         }
         // For the root, this is the usual way to protect it.

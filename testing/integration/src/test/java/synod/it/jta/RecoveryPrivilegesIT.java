@@ -85,9 +85,8 @@ final class RecoveryPrivilegesIT {
     private void assertDownUntilFixed(String url, String administrator) throws SQLException {
         try (AnnotationConfigApplicationContext context = application(url, Map.of())) {
             HealthIndicator indicator = context.getBean(INDICATOR, HealthIndicator.class);
-            Program.await(
-                    "the first scan", () -> !indicator.health().getStatus().equals(Status.UNKNOWN));
-            Health health = indicator.health();
+            Program.await("the first scan", () -> !health(indicator).getStatus().equals(Status.UNKNOWN));
+            Health health = health(indicator);
             String detail = detail(context.getBean(SynodTransactions.class), "main");
             assertThat(health.getStatus()).isEqualTo(new Status("FAILING"));
             assertThat(health.getDetails()).containsEntry("unfinishedBranches", "unknown");
@@ -101,7 +100,7 @@ final class RecoveryPrivilegesIT {
             applyFix(administrator, detail);
 
             Program.await(
-                    "a healthy status", () -> indicator.health().getStatus().equals(Status.UP));
+                    "a healthy status", () -> health(indicator).getStatus().equals(Status.UP));
         }
     }
 
@@ -206,12 +205,12 @@ final class RecoveryPrivilegesIT {
                 application(machines.postgres.replace("user=postgres", "user=" + realm), Map.of())) {
             HealthIndicator indicator = context.getBean(INDICATOR, HealthIndicator.class);
             assertThat(context.getBean(SynodTransactions.class).recover()).isFalse();
-            assertThat(indicator.health().getStatus()).isEqualTo(Status.UNKNOWN);
-            assertThat(indicator.health().getDetails()).containsEntry("unfinishedBranches", 1);
+            assertThat(health(indicator).getStatus()).isEqualTo(Status.UNKNOWN);
+            assertThat(health(indicator).getDetails()).containsEntry("unfinishedBranches", 1);
 
             Machines.execute(machines.postgres, "ALTER USER " + realm + " SUPERUSER");
             Program.await(
-                    "a healthy status", () -> indicator.health().getStatus().equals(Status.UP));
+                    "a healthy status", () -> health(indicator).getStatus().equals(Status.UP));
         }
     }
 
@@ -231,5 +230,9 @@ final class RecoveryPrivilegesIT {
         try (AnnotationConfigApplicationContext context = application(machines.postgres, switches)) {
             assertThat(context.containsBean(INDICATOR)).isEqualTo(exists);
         }
+    }
+
+    private static Health health(HealthIndicator indicator) {
+        return Objects.requireNonNull(indicator.health());
     }
 }
