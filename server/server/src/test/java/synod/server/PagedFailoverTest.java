@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -108,7 +109,8 @@ final class PagedFailoverTest extends ServersTestCase {
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .ignoreException(NotConnectedException.class)
-                .until(() -> client.call(call), Objects::nonNull);
+                .until(() -> Optional.ofNullable(client.call(call)), _ -> true)
+                .orElse(null);
     }
 
     private static Client connect(List<Server> known) throws InterruptedException {
