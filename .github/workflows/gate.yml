@@ -15,7 +15,7 @@ concurrency:
 jobs:
   linux:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 100
     # The tests install packages of Debian 12, and make network namespaces.
     container:
       image: debian:12
