@@ -115,7 +115,7 @@ final class MainTest {
                 .lines()
                 .dropWhile(line -> !line.equals("Run servers:"))
                 .takeWhile(line -> !line.equals("Examples:"))
-                .filter(line -> line.matches("  [a-z]+ .*"))
+                .filter(line -> line.matches("  [a-z][a-z-]* .*"))
                 .map(line -> line.strip().split(" ", 2)[0])
                 .toList();
         List<String> present =
