@@ -167,7 +167,7 @@ final class StuckClientsTest {
         assertThat(run(AdminRole.VIEWER, "locks").out)
                 .containsPattern("held .*worker-2")
                 .doesNotContain("worker-1");
-        Await.text(() -> Files.readString(folder.resolve("audit3")), "revocation/" + id + "\tresult=success");
+        awaitAuditedSuccess("revocation/" + id);
         assertThat(run(AdminRole.ADMIN, "expire --apply " + id).code).isEqualTo(1);
         assertThat(run(AdminRole.VIEWER, "sessions --ended").out)
                 .contains("an admin had asked")
@@ -297,6 +297,11 @@ final class StuckClientsTest {
         assertThat(balanced.get().out).as(balanced.get().err).contains("moved 4", "no server has more than 7");
         assertThat(spared).isEmpty();
         assertThat(moved).doesNotContain(Client.State.EXPIRED);
-        Await.text(() -> Files.readString(folder.resolve("audit3")), "balance\tresult=success");
+        awaitAuditedSuccess("balance");
+    }
+
+    private void awaitAuditedSuccess(String operation) {
+        Await.until(() -> Files.readAllLines(folder.resolve("audit3")).stream()
+                .anyMatch(line -> line.contains(operation + "\t") && line.endsWith("\tresult=success")));
     }
 }
