@@ -28,6 +28,7 @@ import synod.sim.world.guarantees.GuaranteeWorkload;
 import synod.sim.world.guarantees.Timers;
 import synod.sim.world.identity.FileCrashesTest;
 import synod.sim.world.identity.OperatorErrors;
+import synod.sim.world.locks.LockScripts;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.migration.MigrationScripts;
 import synod.sim.world.migration.SwitchScripts;
@@ -473,6 +474,10 @@ public final class Hunt {
 
     public static @Nullable String followerRejoinsWithOpenProposal(long seed) {
         return ZabScripts.followerRejoinsWithOpenProposal(seed);
+    }
+
+    public static @Nullable String writeAfterARelease(long seed) {
+        return LockScripts.writeAfterARelease(seed);
     }
 
     public static @Nullable String takeoverOfManyBranches(long seed) {

@@ -73,11 +73,12 @@ final class LockPlantedBugTest {
     private static Stream<PlantedBug> ofFences() {
         return Stream.of(
                 PlantedBug.of(
-                        "a fence does not grow when its lock ends",
-                        "write of a former holder",
-                        "LockTable",
-                        "if (!isSame) {",
-                        "if (!isSame && after != null) {"),
+                                "a fence does not grow when its lock ends",
+                                "write of a former holder",
+                                "LockTable",
+                                "if (!isSame) {",
+                                "if (!isSame && after != null) {")
+                        .inScript("writeAfterARelease"),
                 PlantedBug.of(
                                 "a fence is tested on arrival",
                                 "write of a former holder",

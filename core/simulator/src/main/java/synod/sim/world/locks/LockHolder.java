@@ -20,7 +20,7 @@ import synod.tree.Paths;
 
 /** An application that acquires one lock again and again, and writes to a {@link FencedResource} while it holds the lock. */
 final class LockHolder {
-    private static final String PATH = "/lock";
+    static final String PATH = "/lock";
     static final Bytes LOCK = Paths.of(PATH);
 
     private static final int DELAY_MILLIS = 500;
