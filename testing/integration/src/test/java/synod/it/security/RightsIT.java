@@ -277,7 +277,7 @@ class RightsIT {
     private Set<String> routesOfTheServer() throws IOException {
         int admin = port("admin.serverPort");
         Set<String> routes = new TreeSet<>();
-        Pattern.compile("(?<=href=\"| )/[\\w/.]+")
+        Pattern.compile("(?<=href=\"| )/[\\w/.-]+")
                 .matcher(ask(admin, "GET /absent", null).body + ask(admin, "GET /commands", null).body)
                 .results()
                 .forEach(path -> routes.add("GET " + path.group()));
