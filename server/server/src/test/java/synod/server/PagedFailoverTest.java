@@ -65,7 +65,8 @@ final class PagedFailoverTest extends ServersTestCase {
                     servers.remove(leader);
                     leader.abandon();
                 }
-                Call.Page page = repeat(reader, Call.page("/a", after, PAGE, false, false));
+                Call.Page page = repeat(reader, Call.page("/a", after, PAGE, false, false))
+                        .orElseThrow();
                 if (concurrent.handle((reply, failure) -> failure != null).join()) {
                     repeat(writer, change);
                 }
@@ -104,13 +105,12 @@ final class PagedFailoverTest extends ServersTestCase {
     }
 
     /** An election can break more connections than the client's retry budget covers. */
-    private static <T> T repeat(Client client, Call<T> call) {
+    private static <T> Optional<T> repeat(Client client, Call<T> call) {
         return Await.await()
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .ignoreException(NotConnectedException.class)
-                .until(() -> Optional.ofNullable(client.call(call)), _ -> true)
-                .orElse(null);
+                .until(() -> Optional.ofNullable(client.call(call)), _ -> true);
     }
 
     private static Client connect(List<Server> known) throws InterruptedException {
