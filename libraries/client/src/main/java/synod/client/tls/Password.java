@@ -1,6 +1,7 @@
 package synod.client.tls;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import synod.client.internal.text.TypedText;
@@ -56,6 +57,11 @@ public final class Password {
     }
 
     private String line(Path from) {
+        if (!Files.exists(from)) {
+            // The name may be the password itself.
+            throw new TlsConfigurationException(key + ": there is no file with this name that this user can see."
+                    + " Give the path of the file, not its content");
+        }
         try {
             return TypedText.read(from).replaceFirst("\n\\z", "");
         } catch (UnreadableTextException e) {

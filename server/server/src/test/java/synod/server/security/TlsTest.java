@@ -211,7 +211,8 @@ final class TlsTest {
                                 Password.inFile(key, none)),
                         trusted))
                 .isInstanceOf(TlsConfigurationException.class)
-                .hasMessageContaining(key + ": the file " + none + " cannot be read");
+                .hasMessageContaining(key + ": there is no file")
+                .hasMessageNotContaining(none.toString());
     }
 
     @Test
