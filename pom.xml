@@ -68,6 +68,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <helm-java.version>0.0.21</helm-java.version>
     <jackson.version>3.3.1</jackson.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
     <javassist.version>3.33.0-GA</javassist.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jctools.version>4.0.7</jctools.version>

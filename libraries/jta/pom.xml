@@ -90,6 +90,13 @@
       <version>${spring-boot.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- Spring's Health has annotations of Jackson, and the compiler warns if it cannot find them. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <version>${jackson-annotations.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- The tests run the real registry in memory. -->
     <dependency>
       <groupId>synod</groupId>
