@@ -6,6 +6,7 @@ import com.zaxxer.hikari.util.PropertyElf;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import javax.sql.DataSource;
@@ -67,8 +68,8 @@ record XaDriver(ResourceKind kind, XADataSource source) {
                                 pool.getPassword()));
             }
         }
-        XADataSource source =
-                create(chosenClass != null ? chosenClass : driver.getXaDataSourceClassName(), XADataSource.class);
+        String className = chosenClass != null ? chosenClass : driver.getXaDataSourceClassName();
+        XADataSource source = create(Objects.requireNonNull(className), XADataSource.class);
         configure(bean, source, pool, driver, chosen);
         return of(source);
     }
