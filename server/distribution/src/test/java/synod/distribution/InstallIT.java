@@ -121,7 +121,7 @@ final class InstallIT {
         assertThat(page).doesNotContain("%n", "${", System.getProperty("user.dir"));
         for (Verb verb : Verbs.ALL) {
             if (verb.command() != null && verb.group() == Verb.Group.ZNODES) {
-                assertThat(page).contains("\n.SS synod " + verb.name() + "\n");
+                assertThat(page).contains("\n.SS synod " + verb.name().replace("-", "\\-") + "\n");
             }
         }
         String completed = shell.run("set +e; . " + share + """
