@@ -136,8 +136,8 @@ class RecoverQuorumIT {
             awaitState("stuck");
             // The admin port shows the state that the event loop publishes, which can be a second older.
             Await.text(() -> Http.at(adminPort).get("/health/ready").body(), "\"state\":\"stuck\"");
-            assertThat(synod("status").out()).contains("stuck", "synod recover quorum");
-            assertThat(Http.at(adminPort).get("/doctor").body()).contains("stuck", "synod recover quorum");
+            assertThat(synod("status").out()).contains("stuck", "A lost quorum");
+            assertThat(Http.at(adminPort).get("/doctor").body()).contains("stuck", "A lost quorum");
 
             Commands.Outcome done = recover("--apply", codeOf(recover()));
             assertThat(done.out()).as(done.err()).contains("Done. Timeline 2");

@@ -84,7 +84,7 @@ class StartupTableIT {
             }
             if (expected.matches(".*(probing|stuck).*")) {
                 assertCommandsNameTheStates(
-                        cluster, expected.contains("stuck") ? "recover quorum" : "choose the ensemble");
+                        cluster, expected.contains("stuck") ? "A lost quorum" : "choose the ensemble");
             }
         }
     }

@@ -41,18 +41,15 @@ record Diagnosis(
         return withoutHaste(diagnose());
     }
 
-    /**
-     * A forced recovery can lose data, so it is advised only after minutes without progress. The exceptions rest on more than time:
-     * too many voters report that they have lost their votes, or the voters of a new timeline are not in the file.
-     */
+    /** A forced recovery can lose data, so it is advised only after minutes without progress. */
     private IdentityStatus withoutHaste(IdentityStatus found) {
-        if (loss.stalledNanos(now) >= STALLED_NANOS || found.state() == State.STUCK) {
+        if (loss.stalledNanos(now) >= STALLED_NANOS) {
             return found;
         }
         Remedy remedy = switch (found.remedy()) {
             case START_OR_RECOVER -> Remedy.START_VOTERS;
             case INVESTIGATE -> Remedy.CHECK_VOTERS;
-            case RECOVER -> found.state() == State.BOOTSTRAPPING ? Remedy.RECOVER : Remedy.CHECK_VOTERS;
+            case RECOVER -> found.state() == State.STUCK ? Remedy.FIND_DATA : Remedy.CHECK_VOTERS;
             default -> found.remedy();
         };
         return new IdentityStatus(found.state(), found.reason(), remedy);

@@ -84,6 +84,8 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
                         + " start it. Otherwise empty all other servers in that way, and run synod recover quorum against this one again"),
         CHOOSE_SIDE(
                 "Keep one side, usually the one that serves clients, and empty the servers of the discarded side: see \"Split brain\" in docs/operate/recovery.md"),
+        FIND_DATA(
+                "Check the volumes of these servers, and put the lost data directories back. See \"A lost quorum\" in docs/operate/recovery.md"),
         RECOVER(
                 "Put the lost data directories back, or run synod recover quorum against the server whose data is to stay"),
         AWAIT_COPIES(

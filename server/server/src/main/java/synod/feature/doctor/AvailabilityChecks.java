@@ -35,6 +35,7 @@ public final class AvailabilityChecks {
             IdentityStatus own = state.members().identity();
             boolean knowsMore = outage.reason().equals(Outage.NO_QUORUM)
                     && List.of(
+                                    Remedy.FIND_DATA,
                                     Remedy.RECOVER,
                                     Remedy.CORRECT_LINES,
                                     Remedy.UPGRADE_PEERS,

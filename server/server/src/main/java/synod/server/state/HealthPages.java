@@ -192,13 +192,14 @@ public final class HealthPages {
         if (divergence != null && divergence.lacksQuorum()) {
             return new Problem("diverged", divergence.cause() + ": see the log or synod doctor");
         }
-        if (latest.members().identity().remedy() == IdentityStatus.Remedy.RECOVER) {
+        IdentityStatus own = latest.members().identity();
+        if (own.state() == IdentityStatus.State.STUCK || own.remedy() == IdentityStatus.Remedy.RECOVER) {
             return new Problem("no-quorum", "too many voters have lost their data");
         }
         if (latest.health().areWritesStopped()) {
             return new Problem("writes-stopped", "too few voters can write, because disks are full or do not respond");
         }
-        if (latest.members().identity().remedy() == IdentityStatus.Remedy.AWAIT_COPIES) {
+        if (own.remedy() == IdentityStatus.Remedy.AWAIT_COPIES) {
             return new Problem("no-quorum", "a recovery is under way");
         }
         boolean leads = status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE;

@@ -114,7 +114,7 @@ final class Remedies {
 
     private boolean follow(Remedy remedy, SimHost host) {
         return switch (remedy) {
-            case NONE, CHECK_VOTERS, AWAIT_COPIES, UPGRADE_PEERS, FINISH_UPGRADE -> false;
+            case NONE, CHECK_VOTERS, FIND_DATA, AWAIT_COPIES, UPGRADE_PEERS, FINISH_UPGRADE -> false;
             case INVESTIGATE -> isSoleVoterWithGap(host) && recover(host);
             case START_VOTERS, COMPARE_SEEDS -> correctLines();
             case CORRECT_LINES -> correctLines() || wipe(namesakesOf(host)) || restartIfMisled(host);
@@ -186,7 +186,7 @@ final class Remedies {
 
     private static boolean advisesOnlyChecks(IdentityStatus status) {
         return switch (status.remedy()) {
-            case CHECK_LINKS, CHECK_VOTERS -> true;
+            case CHECK_LINKS, CHECK_VOTERS, FIND_DATA -> true;
             case START_VOTERS -> status.state() != State.BOOTSTRAPPING && status.state() != State.PROBING;
             default -> false;
         };

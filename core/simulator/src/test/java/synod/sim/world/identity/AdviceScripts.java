@@ -118,7 +118,10 @@ final class AdviceScripts extends IdentityScript {
         world.checker.write(survivor);
         await("the outage", () -> !survivor.isServing());
         emptied.forEach(Mistakes::empty);
+        awaitAdvice(survivor, Remedy.FIND_DATA);
+        long stuckAt = world.timeline.now();
         awaitAdvice(survivor, Remedy.RECOVER);
+        require(world.timeline.now() - stuckAt > 100 * SECOND, "a forced recovery is advised in haste");
 
         cluster.host(5).stop(CrashStyle.KEPT);
         world.pass(10 * SECOND);
