@@ -40,6 +40,10 @@ public final class Journal implements AutoCloseable {
     private ByteBuffer buffer;
     private int buffered;
     private long groupBytes;
+
+    /** The bytes that may still be written before the preparation of the next segment begins. */
+    private long unpacedBytes;
+
     private long written;
     private long last;
     private long forced;
@@ -66,6 +70,8 @@ public final class Journal implements AutoCloseable {
         this.segment = segment;
         this.format = new RecordFormat(watermark.claim().identity(), segment.first());
         this.written = offset;
+        // An election and the first write take several small fsyncs in a row, and each would wait for a slice.
+        this.unpacedBytes = offset > Segment.DATA_BEGINS ? PAGE_BYTES : 0;
         this.last = watermark.claim().forced();
         this.forced = last;
         this.buffer = ByteBuffer.allocate(Math.min(settings.bufferBytes(), MIN_BUFFER_BYTES));
@@ -383,6 +389,10 @@ public final class Journal implements AutoCloseable {
     private void prepareNext() {
         long group = groupBytes;
         groupBytes = 0;
+        unpacedBytes = Math.max(0, unpacedBytes - group);
+        if (unpacedBytes > 0) {
+            return;
+        }
         try {
             spare().keepPace(written, segment.length(), group, wholePages(settings.bufferBytes()));
             isCramped = false;
