@@ -126,6 +126,14 @@ final class FailureDetector {
         return rounds.hasMeasured();
     }
 
+    /** After a restart of all voters, the first election would otherwise time out again and again on slow disks. */
+    void onFirstFsync(long nanos) {
+        // The timeout has room for the three fsyncs of an election if they are shorter.
+        if (3 * nanos > settings.electionTimeoutNanos()) {
+            rounds.expect(Math.min(nanos, settings.silenceNanos()));
+        }
+    }
+
     /** Measures the rounds. Due after each event. */
     void onLog(long now, long lastAccepted, long chosenUpTo) {
         rounds.observe(now, leader == null ? Ballot.ZERO : ballot, lastAccepted, chosenUpTo);

@@ -125,6 +125,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
             case Notice.OldCopyElection(boolean isAllowed) ->
                 votingStatus.oldCopy().allowElection(isAllowed);
             case Notice.DivergedProgress(NodeId peer, boolean isVoting) -> matching.onDivergedProgress(peer, isVoting);
+            case Notice.FirstFsync(long nanos) -> detector.onFirstFsync(nanos);
             case Notice.MembersVersion(LongSupplier source) -> matching.takeMembersVersionFrom(source);
         }
     }

@@ -24,6 +24,9 @@ public sealed interface Notice {
     /** The only fact that counts in the progress report of a diverged peer. */
     record DivergedProgress(NodeId peer, boolean isVoting) implements Notice {}
 
+    /** The duration of an fsync during the start. Until this replica has measured a round, its elections count with that. */
+    record FirstFsync(long nanos) implements Notice {}
+
     /** The source of the slot of the last membership change. A host can leave out the changes that only add or drop a learner. */
     record MembersVersion(LongSupplier source) implements Notice {}
 }

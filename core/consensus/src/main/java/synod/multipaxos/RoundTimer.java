@@ -15,6 +15,7 @@ final class RoundTimer {
     private Ballot ballot = Ballot.ZERO;
     private long startedAt;
     private boolean hasMeasured;
+    private long expectedNanos;
 
     RoundTimer(PaxosSettings settings, long now) {
         this.rounds = new RecentPeak(settings, now);
@@ -31,12 +32,18 @@ final class RoundTimer {
         if (slot != 0 && chosenUpTo >= slot) {
             rounds.add(now, now - startedAt);
             hasMeasured = true;
+            expectedNanos = 0;
             slot = 0;
         }
         if (slot == 0 && lastAccepted > chosenUpTo && !leading.equals(Ballot.ZERO)) {
             slot = lastAccepted;
             startedAt = now;
         }
+    }
+
+    /** Sets an estimate, which counts until the next measurement. */
+    void expect(long nanos) {
+        expectedNanos = nanos;
     }
 
     /** Returns true if a round of the present leader has ended. */
@@ -46,6 +53,6 @@ final class RoundTimer {
 
     /** Returns the duration of the slowest recent round. */
     long nanos() {
-        return rounds.nanos();
+        return Math.max(expectedNanos, rounds.nanos());
     }
 }

@@ -10,6 +10,7 @@ import synod.journal.OpenedJournal;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.multipaxos.Hosting.Founding;
+import synod.multipaxos.Notice;
 import synod.replica.DiskReader;
 import synod.replica.HeapWatch;
 import synod.replica.ReplicaNote;
@@ -61,6 +62,7 @@ public final class ReplicaStart implements DiskReader {
     private boolean knowsSwitch;
     private Durability durability = Durability.DEFAULT;
     private long waitedNanos;
+    private long fsyncNanos;
     private long wrongSlot;
     private long snapshotBytes;
     private long loadedBytes;
@@ -97,6 +99,11 @@ public final class ReplicaStart implements DiskReader {
      */
     public void skipFirstWait() {
         waitedNanos = settings.paxos().electionTimeoutNanos();
+    }
+
+    /** Reports how long an fsync has taken during this start. */
+    public void expectFsync(long nanos) {
+        fsyncNanos = nanos;
     }
 
     /** Sets when the replica may vote, and the boot of its machine. */
@@ -195,6 +202,7 @@ public final class ReplicaStart implements DiskReader {
                 start.now() - waitedNanos,
                 start.coin());
         paxos.belongTo(clusterOfLog());
+        paxos.inform(new Notice.FirstFsync(fsyncNanos));
         paxos.source().onSnapshot(state.slot(), snapshotBytes);
         Runnable heapCheck = heapCheck(loaded, services.zookeeper().memory(), log.valueBytes(), log.lastSlot(), watch);
         ReplicaParts parts = new Wiring(ports, paxos, loaded, start).parts(opened.diskId());

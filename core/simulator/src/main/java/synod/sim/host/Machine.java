@@ -58,6 +58,11 @@ public interface Machine {
         return 0;
     }
 
+    /** Returns the duration of the fsync that a server measures during its start. */
+    default long firstFsyncNanos() {
+        return 0;
+    }
+
     /** Decides that an fsync of the journal fails. */
     default boolean failsFsync() {
         return false;

@@ -52,6 +52,7 @@ final class PaxosProcess extends SimProcess implements Ports {
         }
         Durability durability = new Durability(server.owner.durability(server), server.boot);
         loader.use(durability);
+        loader.expectFsync(server.machine.firstFsyncNanos());
         NodeStorage storage = open(loader);
         files().writesAhead = durability.allowsEarlyVotes();
         install(loader.start(storage.opened(), this, drawStart()));

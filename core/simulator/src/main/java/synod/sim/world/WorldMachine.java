@@ -42,6 +42,11 @@ final class WorldMachine extends SeededMachine {
         return world.drawFsyncNanos() + disk.drawFsyncNanos(random);
     }
 
+    @Override
+    public long firstFsyncNanos() {
+        return disk.longestFsyncNanos();
+    }
+
     void setDisk(DiskCondition condition) {
         disk = condition;
     }

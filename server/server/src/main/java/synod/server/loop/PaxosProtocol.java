@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,9 @@ final class PaxosProtocol implements NodeProtocol {
     private boolean knowsSwitch;
     private boolean hasNewFiles;
 
+    /** Completes when this start is on the disk, with the time of one fsync. */
+    private CompletableFuture<Long> startRecorded = CompletableFuture.completedFuture(0L);
+
     /** The services of the last {@link #open}. */
     private volatile @Nullable Services services;
 
@@ -85,11 +89,10 @@ final class PaxosProtocol implements NodeProtocol {
         }
         StartFiles starts =
                 new StartFiles(settings.journalFolder().toAbsolutePath().resolveSibling("starts"), background);
-        long wallMillis = settings.environment().wallMillis().getAsLong();
         this.peers = new PeerLinks(sockets, links, background, names, (network, linkLoop) -> {
             identity = new ServerIdentity(
                     settings.replica(),
-                    owner -> new StartHistory(starts, owner, wallMillis, new SecureRandom()::nextLong),
+                    owner -> recordStart(new StartHistory(starts, owner, new SecureRandom()::nextLong)),
                     network,
                     linkLoop,
                     loop,
@@ -106,6 +109,19 @@ final class PaxosProtocol implements NodeProtocol {
             loop.orders().connect(elections);
             wayBack = zab.replica().wayBack(since, loop.orders());
         }
+    }
+
+    /** Its two fsyncs run beside the loading of the data. */
+    private StartHistory recordStart(StartHistory history) {
+        long wallMillis = settings.environment().wallMillis().getAsLong();
+        startRecorded = CompletableFuture.supplyAsync(
+                () -> {
+                    long began = System.nanoTime();
+                    history.withNewStart(wallMillis);
+                    return (System.nanoTime() - began) / 2;
+                },
+                task -> Thread.ofPlatform().name("synod-start").daemon().start(task));
+        return history;
     }
 
     /** Sets the source of the ports that the peers learn. Call it before {@link #startLinks}. */
@@ -167,7 +183,13 @@ final class PaxosProtocol implements NodeProtocol {
             hasNewFiles = false;
             loader.skipFirstWait();
         }
-        ReplicaFiles files = ReplicaFiles.open(settings, journal, loader);
+        ReplicaFiles files;
+        try {
+            files = ReplicaFiles.open(settings, journal, loader);
+        } finally {
+            // After a refusal of the data, the folder may be moved.
+            loader.expectFsync(startRecorded.join());
+        }
         try {
             MachineBoot boot = new MachineBoot(settings.journalFolder());
             Durability.Mode mode = settings.durability();

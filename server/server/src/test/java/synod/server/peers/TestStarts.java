@@ -32,6 +32,7 @@ final class TestStarts {
                 stops.accept(cause);
             }
         };
-        return new StartHistory(new StartFiles(file, Runnable::run), owner, wallMillis, new SecureRandom()::nextLong);
+        return new StartHistory(new StartFiles(file, Runnable::run), owner, new SecureRandom()::nextLong)
+                .withNewStart(wallMillis);
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
@@ -111,20 +112,26 @@ public final class StartHistory {
         this.coins = () -> 0;
     }
 
-    /** Records a start, and waits for the disk. */
-    public StartHistory(Store store, Owner owner, long wallMillis, LongSupplier coins) {
+    /** Reads the starts of the peers. {@link #withNewStart} must follow before the first link. */
+    public StartHistory(Store store, Owner owner, LongSupplier coins) {
         this.store = store;
         this.owner = owner;
         this.coins = coins;
         this.isOldCopy = store.isMarked();
-        List<Long> before = store.read(Part.OWN);
-        List<Long> after = withStart(before, wallMillis, coins);
-        // Peers must learn only of starts that are on the disk. With a full disk, this start counts as the last one.
-        own.addAll(store.write(Part.OWN, after) ? after : before);
         List<Long> others = store.read(Part.PEERS);
         for (int i = 0; i + PEER_NUMBERS <= others.size(); i += PEER_NUMBERS) {
             peers.put(NodeId.of(others.get(i).intValue()), new Start(others.get(i + 1), others.get(i + 2)));
         }
+    }
+
+    /** Records a start, waits for the disk, and returns this history. Another thread may run it while the server loads its data. */
+    public StartHistory withNewStart(long wallMillis) {
+        Store files = Objects.requireNonNull(store);
+        List<Long> before = files.read(Part.OWN);
+        List<Long> after = withStart(before, wallMillis, coins);
+        // Peers must learn only of starts that are on the disk. With a full disk, this start counts as the last one.
+        own.addAll(files.write(Part.OWN, after) ? after : before);
+        return this;
     }
 
     /** Returns true if the folder was revealed as an old copy, and its server has not recovered since. */

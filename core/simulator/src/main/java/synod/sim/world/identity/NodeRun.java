@@ -150,7 +150,8 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
             long wallMillis = 1_800_000_000_000L + host.world.timeline.now() / MILLISECOND;
             identity = new ServerIdentity(
                     settings,
-                    owner -> new StartHistory(data.startStore(this::inBackground), owner, wallMillis, links::coin),
+                    owner -> new StartHistory(data.startStore(this::inBackground), owner, links::coin)
+                            .withNewStart(wallMillis),
                     links,
                     links,
                     this,
