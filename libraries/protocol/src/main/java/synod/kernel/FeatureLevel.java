@@ -62,6 +62,7 @@ public final class FeatureLevel {
      * The raise to this level closes existing limits too. A purge of the history is replicated.
      * An ACL can mark a subtree whose znodes inherit their ACLs. A limit can name a certificate by a URI.
      * Servers exchange their leader priorities.
+     * A server marks a silent session before it ends it, so that a reconnect can get its answer before its attachment.
      */
     public static final int SEVENTH = 7;
 

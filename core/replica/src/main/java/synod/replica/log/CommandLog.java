@@ -1,5 +1,6 @@
 package synod.replica.log;
 
+import java.util.function.BooleanSupplier;
 import synod.kernel.ByteWriter;
 import synod.kernel.Turn;
 
@@ -49,4 +50,12 @@ public interface CommandLog {
     default ReadBarrier awaitLeasedRead(long waiter) {
         return awaitRead(waiter);
     }
+
+    /**
+     * Like {@link #awaitRead}, but the leader first restarts the timer of a session, and answers only if it has submitted no expiry of it.
+     * Needs feature level 7. With ZAB, no leader is asked.
+     *
+     * @param isWanted the question is repeated while this is true
+     */
+    default void awaitRenewal(long session, BooleanSupplier isWanted, Runnable then) {}
 }

@@ -2,6 +2,7 @@ package synod.replica.log;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -37,6 +38,12 @@ public final class ReadBarrier {
 
     /** True if the answer must not rely on clocks. */
     public boolean needsQuorum;
+
+    /** The session whose timer the leader must restart before it answers, or 0. */
+    long renewedSession;
+
+    /** The question is given up when this becomes false. */
+    BooleanSupplier isWanted = () -> true;
 
     /** All questions for this barrier have one token, because the answer to any of them is new enough. */
     long token;

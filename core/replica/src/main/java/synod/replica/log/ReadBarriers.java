@@ -4,7 +4,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.LongMap;
@@ -38,7 +40,9 @@ public final class ReadBarriers {
     private final ArrayDeque<ReadBarrier> confirmed = new ArrayDeque<>();
     private final LongMap<LongConsumer> asked = new LongMap<>();
     private final LongMap<Remote> remotes = new LongMap<>();
+    private final List<ReadBarrier> openRenewals = new ArrayList<>();
     private @Nullable ReadBarrier open;
+    private LongPredicate renews = session -> false;
     private long lastToken;
 
     /** @param coin 64 random bits, so that a late answer to an earlier start of this server fits no question */
@@ -60,24 +64,57 @@ public final class ReadBarriers {
         return barrier;
     }
 
-    /** Asks the leader about the barrier of this batch of inputs. */
+    /** Returns a barrier of its own for {@link CommandLog#awaitRenewal}. */
+    public ReadBarrier openRenewal(long session, BooleanSupplier isWanted) {
+        ReadBarrier barrier = new ReadBarrier(appliedSlot);
+        barrier.renewedSession = session;
+        barrier.isWanted = isWanted;
+        openRenewals.add(barrier);
+        return barrier;
+    }
+
+    /** Sets the function that restarts the timer of a session on the leader, and returns false if that session is about to end. */
+    public void renewWith(LongPredicate timers) {
+        renews = timers;
+    }
+
+    /** Asks the leader about the barriers of this batch of inputs. */
     public void endOfBatch(long now) {
         ReadBarrier barrier = open;
         if (barrier != null) {
             open = null;
-            unconfirmed.add(barrier);
-            barrier.token = ++lastToken;
-            asked.put(barrier.token, slot -> confirm(barrier, slot));
-            ask(barrier, now);
+            askFirst(barrier, now);
         }
+        for (ReadBarrier renewal : openRenewals) {
+            askFirst(renewal, now);
+        }
+        openRenewals.clear();
         for (long token : arrived) {
             log.readIndex(token, Objects.requireNonNull(remotes.find(token)).confirmation);
         }
         arrived.clear();
     }
 
+    private void askFirst(ReadBarrier barrier, long now) {
+        unconfirmed.add(barrier);
+        barrier.token = ++lastToken;
+        asked.put(barrier.token, slot -> confirm(barrier, slot));
+        ask(barrier, now);
+    }
+
+    private void forgetUnwanted() {
+        unconfirmed.removeIf(barrier -> {
+            boolean isUnwanted = !barrier.isWanted.getAsBoolean();
+            if (isUnwanted) {
+                forget(barrier.token);
+            }
+            return isUnwanted;
+        });
+    }
+
     /** Asks again about every unanswered barrier. To be called for a new leader, or a new link to it. */
     public void askAgain(long now) {
+        forgetUnwanted();
         for (ReadBarrier barrier : unconfirmed) {
             ask(barrier, now);
         }
@@ -85,6 +122,7 @@ public final class ReadBarriers {
 
     /** Asks again about barriers that were not answered in time. */
     public void onTick(long now, long retransmitNanos) {
+        forgetUnwanted();
         for (ReadBarrier barrier : unconfirmed) {
             if (now - barrier.askedAtNanos >= retransmitNanos) {
                 ask(barrier, now);
@@ -103,7 +141,13 @@ public final class ReadBarriers {
 
     private void ask(ReadBarrier barrier, long now) {
         barrier.askedAtNanos = now;
-        ask(barrier.token, barrier.needsQuorum ? Confirmation.QUORUM : Confirmation.LEASE, NO_SESSIONS);
+        if (barrier.renewedSession == 0) {
+            ask(barrier.token, barrier.needsQuorum ? Confirmation.QUORUM : Confirmation.LEASE, NO_SESSIONS);
+        } else if (!log.isLeading()) {
+            toLeader(new PeerMessage.Renewal(barrier.token, barrier.renewedSession));
+        } else if (renews.test(barrier.renewedSession)) {
+            log.readIndex(barrier.token, Confirmation.QUORUM);
+        }
     }
 
     /**
@@ -138,16 +182,20 @@ public final class ReadBarriers {
     }
 
     private void ask(long token, Confirmation confirmation, long[] sessions) {
-        NodeId leader = log.leader();
         if (log.isLeading()) {
             log.readIndex(token, confirmation);
-        } else if (leader != null && !leader.equals(self)) {
-            ports.send(
-                    leader,
-                    confirmation == Confirmation.LEASE
-                            ? new PeerMessage.Barrier(token)
-                            : new PeerMessage.QuorumBarrier(
-                                    token, new PeerMessage.Touches(sessions), confirmation == Confirmation.NEXT_ROUND));
+        } else if (confirmation == Confirmation.LEASE) {
+            toLeader(new PeerMessage.Barrier(token));
+        } else {
+            toLeader(new PeerMessage.QuorumBarrier(
+                    token, new PeerMessage.Touches(sessions), confirmation == Confirmation.NEXT_ROUND));
+        }
+    }
+
+    private void toLeader(PeerMessage question) {
+        NodeId leader = log.leader();
+        if (leader != null && !leader.equals(self)) {
+            ports.send(leader, question);
         }
     }
 

@@ -82,6 +82,7 @@ final class PeerRouter {
             case PeerMessage.Submit submit -> batches.onSubmit(from, submit.requestBatch());
             case PeerMessage.Barrier barrier -> onBarrier(from, barrier.token(), Confirmation.LEASE);
             case PeerMessage.QuorumBarrier barrier -> onQuorumBarrier(from, barrier);
+            case PeerMessage.Renewal renewal -> onRenewal(from, renewal);
             case PeerMessage.BarrierReply reply -> barriers.onAnswered(reply.token(), reply.slot());
             case PeerMessage.Touches touches -> onTouches(now, from, touches.sessions());
             case PeerMessage.Progress progress -> {
@@ -165,6 +166,12 @@ final class PeerRouter {
         handover.onTouched(barrier.touches().sessions());
         front.clients().onTouched(barrier.touches().sessions());
         onBarrier(from, barrier.token(), barrier.mayWait() ? Confirmation.NEXT_ROUND : Confirmation.QUORUM);
+    }
+
+    private void onRenewal(NodeId from, PeerMessage.Renewal renewal) {
+        if (front.clients().renewUnlessEnding(renewal.session())) {
+            onBarrier(from, renewal.token(), Confirmation.QUORUM);
+        }
     }
 
     private void onBarrier(NodeId from, long token, Confirmation confirmation) {

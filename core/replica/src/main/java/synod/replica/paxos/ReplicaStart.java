@@ -281,6 +281,7 @@ public final class ReplicaStart implements DiskReader {
             SessionReports reports = new SessionReports(
                     self, ports, ports::note, log, applier, barriers, clients, absence, outgoing, batches.pacer());
             clients.leases().reportTo(reports::send);
+            barriers.renewWith(clients::renewUnlessEnding);
             LeaderContact contact =
                     new LeaderContact(settings, ports, log, applier, batches, barriers, reports, serving, sides);
             clients.changeMembersWith(members);

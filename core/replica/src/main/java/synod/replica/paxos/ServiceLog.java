@@ -1,5 +1,6 @@
 package synod.replica.paxos;
 
+import java.util.function.BooleanSupplier;
 import synod.kernel.ByteWriter;
 import synod.kernel.Turn;
 import synod.replica.log.CommandLog;
@@ -82,5 +83,10 @@ public final class ServiceLog implements CommandLog {
         ReadBarrier barrier = barriers.open();
         barrier.await(service, waiter);
         return barrier;
+    }
+
+    @Override
+    public void awaitRenewal(long session, BooleanSupplier isWanted, Runnable then) {
+        barriers.openRenewal(session, isWanted).await(then);
     }
 }

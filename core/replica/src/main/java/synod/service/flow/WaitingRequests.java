@@ -124,14 +124,15 @@ final class WaitingRequests {
     boolean take(HeldClient client, Bytes frame, boolean isLate) {
         client.heardNanos = now;
         boolean hasSession = client.view.session() != 0;
+        boolean isPing = RequestCost.type(frame) == OpCode.PING;
         boolean isKept = false;
-        if (hasSession && !client.isEmpty() && RequestCost.type(frame) == OpCode.PING) {
+        if (hasSession && !client.isEmpty() && isPing) {
             client.pings++;
             clients.onWaitingPing(client.id);
         }
         if (client.isEmpty() && !followsLogin(client)) {
             return false;
-        } else if (hasSession && client.isEmpty() && !isLate && passesAtOnce(client, frame)) {
+        } else if ((hasSession || isPing) && client.isEmpty() && !isLate && passesAtOnce(client, frame)) {
             work.add(RequestCost.of(frame));
             pass(client.view, frame, false);
             work.addReplies(clients.takeLongReplyBytes());

@@ -46,7 +46,25 @@ final class ConditionsPlantedBugTest {
                         "after the last answer to its client",
                         "AbandonedSessions",
                         "        timers.remove(session);\n",
-                        "        if (!sessions.contains(session)) timers.remove(session);\n"));
+                        "        if (!sessions.contains(session)) timers.remove(session);\n"),
+                PlantedBug.of(
+                        "a reconnect waits for its attachment",
+                        "an answer to a reconnect",
+                        "EarlyAnswers",
+                        "recent.addLast(reconnect);",
+                        ""),
+                PlantedBug.of(
+                        "a leader renews a session whose expiry it has submitted",
+                        "after the last answer to its client",
+                        "ZooKeeperClients",
+                        "lifetimes.expiry().renewUnlessEnding(session, server.now)",
+                        "server.isLeading"),
+                PlantedBug.of(
+                        "a reconnect is answered although the last server may end the session",
+                        "after the last answer to its client",
+                        "EarlyAnswers",
+                        "&& !sessions.isSilent(session)",
+                        ""));
     }
 
     @ParameterizedTest

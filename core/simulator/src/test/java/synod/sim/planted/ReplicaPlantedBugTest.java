@@ -122,7 +122,7 @@ final class ReplicaPlantedBugTest {
                                 "a session is ended by what was decided while there was no leader",
                                 "after its election, which is less than",
                                 "SessionClosing",
-                                "        if (in.readLong() == turn.leadership()) {",
+                                "        if (in.readLong() == termOf(turn)) {",
                                 "        if (in.readLong() >= 0) {")
                         .and("SessionExpiry", "        if (isFollowed) {", "        if (leading) {")
                         .inScript("expiryChosenAfterElection"),

@@ -46,6 +46,7 @@ public final class PeerCodec {
     private static final int FOREIGN_VOTER = 128;
     private static final int PORTS = 129;
     private static final int PRIORITY = 130;
+    private static final int RENEWAL = 131;
 
     /** The index is the number on the wire. */
     private static final List<PeerState> STATES = List.of(
@@ -83,20 +84,13 @@ public final class PeerCodec {
                 out.writeLong(barrier.token());
             }
             case PeerMessage.QuorumBarrier barrier -> write(barrier, out);
-            case PeerMessage.BarrierReply reply -> {
-                out.writeByte(BARRIER_REPLY);
-                out.writeLong(reply.token());
-                out.writeLong(reply.slot());
-            }
+            case PeerMessage.Renewal renewal -> write(RENEWAL, renewal.token(), renewal.session(), out);
+            case PeerMessage.BarrierReply reply -> write(BARRIER_REPLY, reply.token(), reply.slot(), out);
             case PeerMessage.Touches touches -> write(touches, out);
             case PeerMessage.Progress progress -> write(progress, out);
             case PeerMessage.SnapshotRequest request -> write(request, out);
             case PeerMessage.SnapshotChunk chunk -> write(chunk, out);
-            case PeerMessage.StateDigest digest -> {
-                out.writeByte(STATE_DIGEST);
-                out.writeLong(digest.slot());
-                out.writeLong(digest.digest());
-            }
+            case PeerMessage.StateDigest digest -> write(STATE_DIGEST, digest.slot(), digest.digest(), out);
             case PeerMessage.Limits limits -> write(limits, out);
             case PeerMessage.CopyReport report -> write(report, out);
             case PeerMessage.Overtaken report -> write(report, out);
@@ -107,7 +101,7 @@ public final class PeerCodec {
             case PeerMessage.FinishUpgrade _ -> out.writeByte(FINISH_UPGRADE);
             case PeerMessage.SilentSessions silent -> write(silent, out);
             case PeerMessage.DigestRequest _ -> out.writeByte(DIGEST_REQUEST);
-            case PeerMessage.DigestReply reply -> write(reply, out);
+            case PeerMessage.DigestReply reply -> write(DIGEST_REPLY, reply.slot(), reply.digest(), out);
             case PeerMessage.ChangeMembers change -> write(change, out);
             case PeerMessage.MembersAnswer answer -> {
                 out.writeByte(MEMBERS_ANSWER);
@@ -190,10 +184,10 @@ public final class PeerCodec {
         out.writeBoolean(report.hasQuorum());
     }
 
-    private static void write(PeerMessage.DigestReply reply, ByteWriter out) {
-        out.writeByte(DIGEST_REPLY);
-        out.writeLong(reply.slot());
-        out.writeLong(reply.digest());
+    private static void write(int kind, long first, long second, ByteWriter out) {
+        out.writeByte(kind);
+        out.writeLong(first);
+        out.writeLong(second);
     }
 
     private static void write(PeerMessage.ChangeMembers change, ByteWriter out) {
@@ -338,6 +332,7 @@ public final class PeerCodec {
             case QUORUM_BARRIER, ROUTINE_BARRIER ->
                 new PeerMessage.QuorumBarrier(in.readLong(), decodeTouches(in), kind == ROUTINE_BARRIER);
             case BARRIER -> new PeerMessage.Barrier(in.readLong());
+            case RENEWAL -> new PeerMessage.Renewal(in.readLong(), in.readLong());
             case BARRIER_REPLY -> new PeerMessage.BarrierReply(in.readLong(), in.readLong());
             case SNAPSHOT_REQUEST ->
                 new PeerMessage.SnapshotRequest(Fields.readSlot(in), Fields.readNatural(in), readMax(in));

@@ -96,7 +96,7 @@ final class Backpressure {
             boolean goesOn = !connection.gone
                     && !connection.isHeld
                     && ((!connection.awaitsRoom && connection.blocked == null) || isDraining(connection))
-                    && connection.state != ClientState.State.JOINING
+                    && (connection.state != ClientState.State.JOINING || connection.takesEarlyPings())
                     && connection.state != ClientState.State.LOGGING_IN
                     && connection.state != ClientState.State.CHANGING_MEMBERS
                     && connection.state != ClientState.State.SYNCING

@@ -64,6 +64,12 @@ final class ClientState extends PendingRequests implements ClientView {
     /** True if the output has more than watch events. */
     boolean hasUnsentReply;
 
+    /** Set while the log attaches a session that may get an answer before that. */
+    EarlyAnswers.@Nullable Reconnect reconnect;
+
+    /** True if the client has its answer, but the log has not attached its session yet. */
+    boolean isUnattached;
+
     /** Null unless the session is local. */
     @Nullable
     LocalWrites localWrites;
@@ -131,6 +137,11 @@ final class ClientState extends PendingRequests implements ClientView {
         return claims.identities();
     }
 
+    /** Returns true until a connection that {@link #isUnattached} has a request, which its later pings must not overtake. */
+    boolean takesEarlyPings() {
+        return isUnattached && paused != null && paused.early().isEmpty();
+    }
+
     /** Returns the address of the client, which is its first identity. */
     Bytes address() {
         return identities().get(0).id();
@@ -180,7 +191,7 @@ final class ClientState extends PendingRequests implements ClientView {
 
     @Override
     public long session() {
-        return session;
+        return isUnattached ? 0 : session;
     }
 
     @Override

@@ -136,7 +136,7 @@ final class ClientTable {
         }
     }
 
-    /** Returns the number of connections that wait for the log to give them a session. */
+    /** Returns the number of connections whose connect request waits for the log. */
     int joining() {
         return joining;
     }
@@ -149,8 +149,21 @@ final class ClientTable {
 
     /** The log has answered a connection that was waiting. */
     void endJoin(ClientState connection) {
+        joining -= isJoining(connection) ? 1 : 0;
         connection.state = ClientState.State.OPEN;
+        connection.isUnattached = false;
+        connection.reconnect = null;
+    }
+
+    /** A connection gets its answer before its attachment. The session stays bound to its older connection, which its client may still use. */
+    void beginUnattached(ClientState connection, long session) {
+        connection.session = session;
+        connection.isUnattached = true;
         joining--;
+    }
+
+    private static boolean isJoining(ClientState connection) {
+        return connection.state == ClientState.State.JOINING && !connection.isUnattached;
     }
 
     /** Visits all connections with their whole state. The visitor must not close any. */
@@ -171,7 +184,7 @@ final class ClientTable {
     }
 
     private void forget(ClientState connection) {
-        joining -= connection.state == ClientState.State.JOINING ? 1 : 0;
+        joining -= isJoining(connection) ? 1 : 0;
         connection.gone = true;
         connection.state = ClientState.State.CLOSING;
         connection.paused = null;

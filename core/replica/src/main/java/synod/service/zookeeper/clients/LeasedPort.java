@@ -132,16 +132,25 @@ final class LeasedPort implements ClientPort {
     List<ClientState> release() {
         List<ClientState> released = new ArrayList<>();
         for (Waiting held : List.copyOf(waiting.values())) {
-            if (permits(held.connection) && !held.hasOverflowed) {
-                waiting.remove(held.connection.id);
-                blocked.remove(held.connection);
-                send(held);
+            if (release(held.connection)) {
                 released.add(held.connection);
             } else {
                 blocked.add(held.connection);
             }
         }
         return released;
+    }
+
+    /** Sends the waiting bytes of one connection. Returns false if it has none, or if they must wait further. */
+    boolean release(ClientState connection) {
+        Waiting held = waiting.get(connection.id);
+        if (held == null || !permits(connection) || held.hasOverflowed) {
+            return false;
+        }
+        waiting.remove(connection.id);
+        blocked.remove(connection);
+        send(held);
+        return true;
     }
 
     private void send(Waiting held) {

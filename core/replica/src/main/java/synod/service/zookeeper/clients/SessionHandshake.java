@@ -1,8 +1,10 @@
 package synod.service.zookeeper.clients;
 
 import java.util.ArrayDeque;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.CommandLog;
@@ -45,6 +47,7 @@ final class SessionHandshake {
     private final CommandLog log;
     private final PausedFrames pausedFrames;
     private final LeaseTimes times;
+    private final EarlyAnswers early;
 
     /** Until this time, a request may have waited in its socket during a pause of this server. */
     private long suspectsUntil = Long.MIN_VALUE;
@@ -72,6 +75,19 @@ final class SessionHandshake {
         this.times = new LeaseTimes(settings.tickNanos());
         this.log = server.log;
         this.pausedFrames = pausedFrames;
+        this.early = new EarlyAnswers(server, replies, this::answerEarly);
+    }
+
+    EarlyAnswers early() {
+        return early;
+    }
+
+    /** Takes a frame of a connection that waits for the log. */
+    void takeWhileJoining(ClientState connection, Bytes frame) throws MalformedBytesException {
+        if (!early.answersPing(connection, frame)) {
+            connection.keep(frame);
+            backpressure.stop(connection);
+        }
     }
 
     /** This server has not run for this time. Its reports are due more often, so a long time is a pause. */
@@ -217,6 +233,9 @@ final class SessionHandshake {
             create(request, timeoutMillis);
         } else {
             attach(request, timeoutMillis);
+            if (!hasZab() && state.sessions().contains(request.sessionId()) && hasPassword(request)) {
+                early.onAttaching(connection, request.sessionId(), timeoutMillis);
+            }
         }
         leases.onJoining(connection, timeoutMillis);
         await(connection, new PendingRequests.Paused(request, 0, new ArrayDeque<>(0)));
@@ -369,6 +388,19 @@ final class SessionHandshake {
 
     private void open(
             ClientState connection, ConnectRequest request, long session, int timeoutMillis, boolean isReadOnly) {
+        clients.bind(connection, session);
+        answer(connection, request, session, timeoutMillis, isReadOnly);
+    }
+
+    private void answerEarly(ClientState connection, long session) {
+        ConnectRequest request =
+                Objects.requireNonNull(Objects.requireNonNull(connection.paused).request());
+        clients.beginUnattached(connection, session);
+        answer(connection, request, session, timeoutOf(request), false);
+    }
+
+    private void answer(
+            ClientState connection, ConnectRequest request, long session, int timeoutMillis, boolean isReadOnly) {
         connection.isReadOnly = isReadOnly;
         connection.acceptsReadOnly = request.readOnly();
         connection.timeoutMillis = timeoutMillis;
@@ -379,7 +411,6 @@ final class SessionHandshake {
         if (connection.state != ClientState.State.JOINING) {
             connection.state = ClientState.State.OPEN;
         }
-        clients.bind(connection, session);
         server.leased.bind(connection);
         Bytes password = nextPassword(request, session);
         if (connection.isLocal) {
@@ -410,7 +441,11 @@ final class SessionHandshake {
         if (connection != null && paused != null && request != null) {
             connection.attachment = attachment;
             leases.onJoined(session);
-            open(connection, request, session, timeoutMillis, false);
+            if (connection.isUnattached) {
+                clients.bind(connection, session);
+            } else {
+                open(connection, request, session, timeoutMillis, false);
+            }
             resume(connection, paused);
         }
     }
@@ -427,7 +462,7 @@ final class SessionHandshake {
             onJoined(connection, request.sessionId(), timeoutOf(request), 0);
             return;
         }
-        if (request != null) {
+        if (request != null && !connection.isUnattached) {
             ReplyEncoder.refusedSession(replies.to(connection), request);
         }
         clients.close(connection, CloseReason.SESSION_REFUSED);

@@ -278,7 +278,7 @@ public final class SessionLeases {
         for (ClientState connection : port.takeBlocked()) {
             if (port.hasOverflowed(connection)) {
                 clients.close(connection, CloseReason.LEASE_ENDED);
-            } else if (!connection.gone && !connection.isLocal && !connection.isReported) {
+            } else if (!connection.gone && !connection.isLocal && !connection.isReported && !connection.isUnattached) {
                 isUrgent |= connection.touched
                         || (connection.sendsUntil - port.clock.nanos() <= 0 && renewsForOutput(connection));
             }
@@ -391,6 +391,10 @@ public final class SessionLeases {
 
         private void renew(ClientState connection) {
             connection.isReported = false;
+            if (connection.isUnattached) {
+                // The last server of the session can end it despite this report.
+                return;
+            }
             long until = sentAt + times.leaseNanos(connection.timeoutMillis);
             if (server.now >= connection.leasedUntil && !connection.isReadOnly) {
                 // The leader may have decided to end the session before this report arrived. Only an attachment revokes

@@ -253,6 +253,11 @@ final class WriteReplies implements WriteResults {
     }
 
     @Override
+    public void onSessionMarked(long session) {
+        expiry.abandoned().onMarked(session, server.now);
+    }
+
+    @Override
     public void onSessionUpgraded(long session, int timeoutMillis, long attachment) {
         server.countTransaction();
         expiry.onActive(session, timeoutMillis, server.now);

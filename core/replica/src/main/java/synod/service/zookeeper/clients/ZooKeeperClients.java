@@ -231,7 +231,8 @@ public final class ZooKeeperClients implements ClientSide {
         try {
             switch (connection.state) {
                 case GREETING -> handshake.greet(connection, ConnectRequest.decode(frame));
-                case JOINING, LOGGING_IN, CHANGING_MEMBERS, SYNCING -> connection.keep(frame);
+                case JOINING -> handshake.takeWhileJoining(connection, frame);
+                case LOGGING_IN, CHANGING_MEMBERS, SYNCING -> connection.keep(frame);
                 case OPEN -> router.take(connection, frame, isLate);
                 case CLOSING -> {
                     // Requests after the end of the session, or after malformed bytes, are not executed.
@@ -343,6 +344,7 @@ public final class ZooKeeperClients implements ClientSide {
             long left = Math.max(0, drainNanos - (server.now - leavingAtNanos));
             clients.closeAbove((int) Math.ceil(leaving * (double) left / drainNanos), CloseReason.NOT_SERVING);
         }
+        handshake.early().onTick();
         leases.onTick();
     }
 
@@ -363,9 +365,15 @@ public final class ZooKeeperClients implements ClientSide {
                 .toArray());
     }
 
+    /** Restarts the timer of a session whose client reconnects; for the leader. Returns false if the session is about to end. */
+    public boolean renewUnlessEnding(long session) {
+        return lifetimes.expiry().renewUnlessEnding(session, server.now);
+    }
+
     @Override
     public void endOfBatch() {
         connections.replies().endOfBatch();
+        handshake.early().endOfBatch();
         leases.endOfBatch();
         budget.endOfBatch();
         connections.backpressure().resume();
@@ -374,7 +382,9 @@ public final class ZooKeeperClients implements ClientSide {
     @Override
     public long deadline() {
         return Math.min(
-                Math.min(lifetimes.deadline(), leases.deadline()),
+                Math.min(
+                        Math.min(lifetimes.deadline(), leases.deadline()),
+                        handshake.early().deadline()),
                 connections.backpressure().isDue() || clients.watches().hasLeftovers()
                         ? server.now
                         : budget.deadline(server.now));

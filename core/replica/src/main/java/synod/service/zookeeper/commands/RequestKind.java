@@ -41,7 +41,9 @@ enum RequestKind {
     /** An admin takes a session from its client. It gets no further connection, and so expires. Needs feature level 4. */
     REVOKE_SESSION(17),
     /** An admin purges the history of all changes so far. Needs feature level 7. */
-    PURGE_HISTORY(18);
+    PURGE_HISTORY(18),
+    /** The server of a session has not heard its client for the timeout, and may end it one timeout later. Needs feature level 7. */
+    MARK_SILENT(19);
 
     /** Higher first bytes name the other services. So this byte comes before each code from its own value on. */
     private static final int EXTENDED = 15;

@@ -12,7 +12,7 @@ import synod.service.zookeeper.session.PasswordHash;
  * create session = 2:1  timeoutMillis:4
  * attach session = 3:1  session:8  timeoutMillis:4  password:sized
  * close session  = 4:1  xid:4  session:8  attachment:8
- * expire session = 5:1  leadership:8  session:8  attachment:8
+ * expire session = 5:1  term:8  session:8  attachment:8
  * remove lapsed  = 6:1  path:sized  mzxid:8  pzxid:8
  * bounded        = 7:1  as operation
  * upgrade        = 8:1  session:8  timeoutMillis:4
@@ -25,6 +25,8 @@ import synod.service.zookeeper.session.PasswordHash;
  * move session   = 15:1 15:1 session:8  timeoutMillis:4  hash:16  known attachment:8
  * of local       = 15:1 16:1 tag:8  known refusals:8, and an operation or an upgrade
  * revoke session = 15:1 17:1 session:8
+ * purge history  = 15:1 18:1
+ * mark silent    = 15:1 19:1 session:8  attachment:8
  * sized          = length:4  bytes:length
  * </pre>
  *
@@ -123,10 +125,16 @@ public final class RequestWriter {
         }
     }
 
-    /** @param leadership the present one; the command has no effect in any other */
-    static void expireSession(ByteWriter out, long leadership, long session, long attachment) {
+    static void markSilent(ByteWriter out, long session, long attachment) {
+        RequestKind.MARK_SILENT.write(out);
+        out.writeLong(session);
+        out.writeLong(attachment);
+    }
+
+    /** @param term the present {@link SessionClosing#termOf term}; the command has no effect in any other */
+    static void expireSession(ByteWriter out, long term, long session, long attachment) {
         RequestKind.EXPIRE_SESSION.write(out);
-        out.writeLong(leadership);
+        out.writeLong(term);
         out.writeLong(session);
         out.writeLong(attachment);
     }

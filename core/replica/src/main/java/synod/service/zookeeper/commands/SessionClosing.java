@@ -42,9 +42,17 @@ final class SessionClosing extends TreeTransaction {
         apply(turn, in);
     }
 
-    /** Ends a silent session. Only the present leader has counted its time, so decisions of earlier ones are void. */
+    /**
+     * Returns the number that an expiry must name. It changes with the leader, because only the present one has counted the time. It also
+     * changes with feature level 7, below which a server ends its own session without marking it first.
+     */
+    static long termOf(Turn turn) {
+        return turn.featureLevel() >= FeatureLevel.SEVENTH ? ~turn.leadership() : turn.leadership();
+    }
+
+    /** Ends a silent session, unless that was decided in another term. */
     void expire(Turn turn, ByteReader in) throws MalformedBytesException {
-        if (in.readLong() == turn.leadership()) {
+        if (in.readLong() == termOf(turn)) {
             xid = 0;
             isExpired = true;
             apply(turn, in);

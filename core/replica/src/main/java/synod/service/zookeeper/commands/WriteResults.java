@@ -66,6 +66,9 @@ public interface WriteResults {
     /** A session was revoked, or an attach had no effect for that reason. */
     default void onSessionRevoked(long session) {}
 
+    /** A session was marked as silent. */
+    default void onSessionMarked(long session) {}
+
     /** A local session became a session of the ensemble. */
     default void onSessionUpgraded(long session, int timeoutMillis, long attachment) {}
 

@@ -210,6 +210,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
             case CLOSE_SESSION -> end.close(turn, command);
             case EXPIRE_SESSION -> end.expire(turn, command);
             case REVOKE_SESSION -> revokeSession(command.readLong());
+            case MARK_SILENT -> markSilent(turn, command.readLong(), command.readLong());
             case PURGE_HISTORY -> purgeHistory(turn);
         }
         state.history().onApplied(before, state);
@@ -310,6 +311,15 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     private void revokeSession(long session) {
         if (state.writeMode() == WriteMode.WRITABLE && sessions.revoke(session)) {
             state.results().onSessionRevoked(session);
+        }
+    }
+
+    private void markSilent(Turn turn, long session, long attachment) {
+        // A recovery can have lost the raise of the level.
+        if (turn.featureLevel() >= FeatureLevel.SEVENTH
+                && state.writeMode() == WriteMode.WRITABLE
+                && sessions.markSilent(session, attachment)) {
+            state.results().onSessionMarked(session);
         }
     }
 

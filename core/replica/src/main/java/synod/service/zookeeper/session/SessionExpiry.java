@@ -1,6 +1,9 @@
 package synod.service.zookeeper.session;
 
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 
 /**
  * Ends silent sessions, on the leader. Time counts only while a quorum answers the leader. Only then can every client
@@ -25,6 +28,10 @@ public final class SessionExpiry {
     private final Sessions sessions;
     private final SessionTimers timers;
     private final AbandonedSessions abandoned;
+
+    /** The sessions whose expiry this leader has submitted for their present attachment. */
+    private final SortedSet<Long> ending = new TreeSet<>();
+
     private boolean leading;
 
     /** The clock of the timers is {@code baseTime + (now - baseNow) / slowness}. */
@@ -94,12 +101,14 @@ public final class SessionExpiry {
 
     public void onSteppedDown() {
         leading = false;
+        ending.clear();
         timers.stop();
     }
 
     public void onActive(long session, int timeoutMillis, long now) {
         abandoned.forget(session);
         if (leading) {
+            ending.remove(session);
             timers.add(session, timeoutMillis, time(now));
         }
     }
@@ -107,6 +116,7 @@ public final class SessionExpiry {
     public void onEnded(long session) {
         abandoned.forget(session);
         if (leading) {
+            ending.remove(session);
             timers.remove(session);
         }
     }
@@ -132,13 +142,28 @@ public final class SessionExpiry {
         return hasTimer || !sessions.contains(session);
     }
 
+    /** Restarts the timer of a session. Returns false if this server does not lead, or if the session is revoked or about to expire. */
+    public boolean renewUnlessEnding(long session, long now) {
+        return leading && !ending.contains(session) && !sessions.isRevoked(session) && timers.touch(session, time(now));
+    }
+
+    /** Visits the sessions that have no timer, because this leader has submitted their expiry. */
+    public void eachEnding(LongConsumer visitor) {
+        ending.stream()
+                .filter(session -> timers.silentMillis(session) == Long.MAX_VALUE)
+                .forEach(visitor::accept);
+    }
+
     public void onTick(long now, boolean isFollowed, Expiry expiry) {
         if (!leading) {
             return;
         }
         if (isFollowed) {
             timers.resume(time(now));
-            timers.expire(time(now), (session, silent) -> expiry.expire(session, sessions.attachment(session), silent));
+            timers.expire(time(now), (session, silent) -> {
+                ending.add(session);
+                expiry.expire(session, sessions.attachment(session), silent);
+            });
         } else {
             timers.pause(time(now));
         }

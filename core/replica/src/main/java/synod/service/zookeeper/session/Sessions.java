@@ -48,6 +48,9 @@ public final class Sessions {
     /** The mark of a revoked session in its attachment. */
     private static final long REVOKED = Long.MIN_VALUE;
 
+    /** The mark of a silent session in its attachment. */
+    private static final long SILENT = REVOKED >>> 1;
+
     private final byte[] secret;
     private final boolean isZooKeeper;
     private final long firstId;
@@ -263,7 +266,7 @@ public final class Sessions {
     /** Returns the attachment that the last create or attach set, or -1 if the session does not exist. */
     public long attachment(long id) {
         int slot = slots.find(id);
-        return slot < 0 ? -1 : attachments[slot] & ~REVOKED;
+        return slot < 0 ? -1 : attachments[slot] & ~(REVOKED | SILENT);
     }
 
     /**
@@ -283,6 +286,25 @@ public final class Sessions {
     public boolean isRevoked(long id) {
         int slot = slots.find(id);
         return slot >= 0 && (attachments[slot] & REVOKED) != 0;
+    }
+
+    /**
+     * Marks a session whose own server may end it, until its next attachment. Returns false if it has another attachment, or has the mark
+     * already.
+     */
+    public boolean markSilent(long id, long attachment) {
+        if (!contains(id) || attachment(id) != attachment || isSilent(id)) {
+            return false;
+        }
+        attachments[slots.find(id)] |= SILENT;
+        fold(11, 0, id, 0, 0);
+        return true;
+    }
+
+    /** Returns true if a session exists, and has the mark of {@link #markSilent}. */
+    public boolean isSilent(long id) {
+        int slot = slots.find(id);
+        return slot >= 0 && (attachments[slot] & SILENT) != 0;
     }
 
     /** Returns the hash of a session's password; none if the password follows from the id, or if the session does not exist. */
@@ -477,7 +499,8 @@ public final class Sessions {
      * <pre>
      *  "SYNS" | version 4 | begun so far 8 | running digest 8 | count 4
      *  count x (id 8 | timeout in milliseconds 4 | attachment 8 | in version 2: hash 16), ids ascending;
-     *           the timeout of an imported session has its highest bit set, and so has the attachment of a revoked one
+     *           the timeout of an imported session has its highest bit set, and so has the attachment of a revoked one;
+     *           the attachment of a silent one has the next bit set
      *  digest of all of this 8
      * </pre>
      */

@@ -111,12 +111,27 @@ final class RefusedClientsTest extends SessionFixture {
     @Test
     void clientThatKeepsTryingHasNotAbandonedItsSession() {
         List<Long> ended = new ArrayList<>();
-        SessionExpiry.Expiry end = (id, attachment, silentMillis) -> ended.add(id);
+        AbandonedSessions.Commands end = new AbandonedSessions.Commands() {
+            @Override
+            public void mark(long id) {
+                ended.add(id);
+            }
+
+            @Override
+            public void expire(long id, long silentMillis) {
+                ended.add(id);
+            }
+
+            @Override
+            public void expireAgain(long id) {
+                ended.add(id);
+            }
+        };
         abandoned.onHeard(session, 1, nanos(0));
         for (long second = 0; second < 60; second++) {
             attemptAt(second);
             refused.takeDue(nanos(second * 1_000));
-            abandoned.onTick(nanos(second * 1_000), true, end, end);
+            abandoned.onTick(nanos(second * 1_000), true, true, end);
         }
         assertThat(ended).isEmpty();
     }

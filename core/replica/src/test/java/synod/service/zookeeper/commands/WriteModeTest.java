@@ -120,7 +120,7 @@ final class WriteModeTest implements Turn, StateMachine {
         run(out -> RequestWriter.attachSession(
                 out, session, 5_000, state.sessions().password(session)));
         run(out -> RequestWriter.closeSession(out, 1, session, 1));
-        run(out -> RequestWriter.expireSession(out, leadership(), session, 1));
+        run(out -> RequestWriter.expireSession(out, SessionClosing.termOf(this), session, 1));
         run(out -> RequestWriter.operation(
                 out, false, 1, OpCode.DELETE, session, 1, IdentityList.encode(List.of()), Bytes.EMPTY));
         assertThat(commands.digest()).isEqualTo(paused);

@@ -17,6 +17,7 @@ final class AbandonedSessionsTest {
     private final SessionExpiry expiry = new SessionExpiry(sessions, 2 * SECOND);
     private final AbandonedSessions abandoned = expiry.abandoned();
     private final List<String> ends = new ArrayList<>();
+    private boolean hasMarks;
 
     @BeforeEach
     void hear() {
@@ -26,12 +27,68 @@ final class AbandonedSessionsTest {
     private void run(long first, long last, boolean isLeaderWorking) {
         for (long second = first; second <= last; second++) {
             String when = " at " + second;
-            abandoned.onTick(
-                    second * SECOND,
-                    isLeaderWorking,
-                    (id, attachment, silent) -> ends.add("ended" + when),
-                    (id, attachment, silent) -> ends.add("repeated" + when));
+            abandoned.onTick(second * SECOND, isLeaderWorking, hasMarks, new AbandonedSessions.Commands() {
+                @Override
+                public void mark(long id) {
+                    ends.add("marked" + when);
+                }
+
+                @Override
+                public void expire(long id, long silentMillis) {
+                    ends.add("ended" + when);
+                }
+
+                @Override
+                public void expireAgain(long id) {
+                    ends.add("repeated" + when);
+                }
+            });
         }
+    }
+
+    private void applyMark(long second) {
+        assertThat(sessions.markSilent(session, 7)).isTrue();
+        abandoned.onMarked(session, second * SECOND);
+    }
+
+    private void hearWithMarks() {
+        hasMarks = true;
+        run(0, 0, true);
+        hear();
+    }
+
+    @Test
+    void endFollowsItsMarkByATimeoutAndTheGrace() {
+        hearWithMarks();
+        run(1, 20, true);
+        applyMark(20);
+        run(21, 33, true);
+        assertThat(ends).containsExactly("marked at 14", "ended at 33");
+    }
+
+    @Test
+    void markThatIsNotAppliedEndsNothing() {
+        hearWithMarks();
+        run(1, 60, true);
+        assertThat(ends).containsExactly("marked at 14", "marked at 40");
+    }
+
+    @Test
+    void clientThatIsHeardDuringItsMarkGetsTheWholeWait() {
+        hearWithMarks();
+        run(1, 15, true);
+        abandoned.onHeard(session, 7, 15 * SECOND);
+        applyMark(15);
+        run(16, 41, true);
+        assertThat(ends).containsExactly("marked at 14", "ended at 41");
+    }
+
+    @Test
+    void timerFromBeforeTheUpgradeNeedsAMarkToo() {
+        run(0, 10, true);
+        hasMarks = true;
+        run(11, 30, true);
+        assertThat(ends).containsExactly("marked at 26");
     }
 
     @Test

@@ -58,6 +58,7 @@ public final class BadDays implements Workload {
     /** The number of candidates that have lost the last election. */
     private int losers;
 
+    private @Nullable SlowCommits slowCommits;
     private LongSupplier now = () -> 0;
     private final List<Long> electionTimes = new ArrayList<>();
 
@@ -106,6 +107,9 @@ public final class BadDays implements Workload {
 
     @Override
     public void onNote(SimServer node, Note note) {
+        if (slowCommits != null) {
+            slowCommits.onNote(note);
+        }
         if (note instanceof ConsensusNote.Campaigning) {
             candidates.add(node.id);
         } else if (note instanceof ConsensusNote.Elected) {
@@ -132,6 +136,7 @@ public final class BadDays implements Workload {
             loseClientBeforeHandOver(world);
             loseClientWhileLeadersChange(world);
             begin(world, "the time after all events").end(15 * SECOND, 0, writeNanos);
+            reconnectWhileCommitsAreSlow(world);
         }
         clients.forEach(SteadyClient::die);
         Conditions.end(world);
@@ -237,6 +242,28 @@ public final class BadDays implements Workload {
         settle(world);
     }
 
+    /** These fsyncs are far beyond those to which the timers adapt, so the other clients only keep their sessions. */
+    private void reconnectWhileCommitsAreSlow(World world) {
+        long fsyncNanos = random.nextBoolean() ? 3 * SECOND : random.nextLong(SECOND, 3 * SECOND);
+        SlowCommits slow = new SlowCommits(world, conditions, fsyncNanos, random);
+        slowCommits = slow;
+        Event event = begin(world, "commits of " + fsyncNanos / MILLISECOND + " ms");
+        slow.stopFollowersBesideASlowDisk();
+        settle(world);
+        boolean changesLeaders = random.nextBoolean();
+        slow.returnAtTheExpiry(() -> {
+            if (changesLeaders) {
+                world.nodes().stream()
+                        .filter(SimServer::isLeading)
+                        .forEach(node ->
+                                node.input(replica -> replica.members().transferLeadership(node.clock(), null)));
+            }
+            world.runUntil(world.now() + 3 * SECOND + conditions.roundNanos());
+        });
+        settle(world);
+        event.requireSessions();
+    }
+
     private void settle(World world) {
         await(
                 world,
@@ -313,6 +340,14 @@ public final class BadDays implements Workload {
                     && electionTimes.stream().noneMatch(at -> at >= beganAt && at <= beganAt + SESSION_NANOS / 3);
         }
 
+        void requireSessions() {
+            for (SteadyClient client : clients) {
+                if (client.hasLostSession()) {
+                    throw violation(name + " ends the session of " + client);
+                }
+            }
+        }
+
         /** Runs for a time, and checks the whole event. */
         void end(long nanos, int maxElections, long maxGapNanos) {
             world.runUntil(world.now() + nanos);
@@ -327,11 +362,7 @@ public final class BadDays implements Workload {
             } else if (elections > maxElections) {
                 throw violation(name + " has " + elections + " elections, instead of at most " + maxElections);
             }
-            for (SteadyClient client : clients) {
-                if (client.hasLostSession()) {
-                    throw violation(name + " ends the session of " + client);
-                }
-            }
+            requireSessions();
             for (SteadyClient client : unharmed) {
                 // Guarantee 2 lets a stuck write time out. The next check decides whether it may be stuck for so long.
                 if (client.disconnects() > 0 && (hasKeepalives || !client.hasTimedOut())) {
