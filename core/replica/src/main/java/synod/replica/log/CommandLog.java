@@ -55,7 +55,8 @@ public interface CommandLog {
      * Like {@link #awaitRead}, but the leader first restarts the timer of a session, and answers only if it has submitted no expiry of it.
      * Needs feature level 7. With ZAB, no leader is asked.
      *
+     * @param attachment the question has no effect if the session has another one, because its client may have moved on and died
      * @param isWanted the question is repeated while this is true
      */
-    default void awaitRenewal(long session, BooleanSupplier isWanted, Runnable then) {}
+    default void awaitRenewal(long session, long attachment, BooleanSupplier isWanted, Runnable then) {}
 }

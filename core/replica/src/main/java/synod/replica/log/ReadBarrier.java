@@ -42,6 +42,8 @@ public final class ReadBarrier {
     /** The session whose timer the leader must restart before it answers, or 0. */
     long renewedSession;
 
+    long renewedAttachment;
+
     /** The question is given up when this becomes false. */
     BooleanSupplier isWanted = () -> true;
 

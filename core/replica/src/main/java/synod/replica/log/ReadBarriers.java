@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.LongMap;
@@ -20,6 +19,13 @@ import synod.replica.wire.peer.PeerMessage;
  * inputs. So an answer that depends on a lease is valid at a time after all reads of the barrier had arrived.
  */
 public final class ReadBarriers {
+    /** The session timers of the leader. */
+    @FunctionalInterface
+    public interface SessionTimers {
+        /** Restarts the timer of a session. Returns false if the session is about to end, or has another attachment. */
+        boolean renew(long session, long attachment);
+    }
+
     private record Remote(NodeId peer, long token, Confirmation confirmation) {}
 
     private static final long[] NO_SESSIONS = {};
@@ -42,7 +48,7 @@ public final class ReadBarriers {
     private final LongMap<Remote> remotes = new LongMap<>();
     private final List<ReadBarrier> openRenewals = new ArrayList<>();
     private @Nullable ReadBarrier open;
-    private LongPredicate renews = session -> false;
+    private SessionTimers timers = (session, attachment) -> false;
     private long lastToken;
 
     /** @param coin 64 random bits, so that a late answer to an earlier start of this server fits no question */
@@ -65,17 +71,18 @@ public final class ReadBarriers {
     }
 
     /** Returns a barrier of its own for {@link CommandLog#awaitRenewal}. */
-    public ReadBarrier openRenewal(long session, BooleanSupplier isWanted) {
+    public ReadBarrier openRenewal(long session, long attachment, BooleanSupplier isWanted) {
         ReadBarrier barrier = new ReadBarrier(appliedSlot);
         barrier.renewedSession = session;
+        barrier.renewedAttachment = attachment;
         barrier.isWanted = isWanted;
         openRenewals.add(barrier);
         return barrier;
     }
 
-    /** Sets the function that restarts the timer of a session on the leader, and returns false if that session is about to end. */
-    public void renewWith(LongPredicate timers) {
-        renews = timers;
+    /** Connects the timers for the time in which this server leads. */
+    public void renewWith(SessionTimers own) {
+        timers = own;
     }
 
     /** Asks the leader about the barriers of this batch of inputs. */
@@ -144,8 +151,8 @@ public final class ReadBarriers {
         if (barrier.renewedSession == 0) {
             ask(barrier.token, barrier.needsQuorum ? Confirmation.QUORUM : Confirmation.LEASE, NO_SESSIONS);
         } else if (!log.isLeading()) {
-            toLeader(new PeerMessage.Renewal(barrier.token, barrier.renewedSession));
-        } else if (renews.test(barrier.renewedSession)) {
+            toLeader(new PeerMessage.Renewal(barrier.token, barrier.renewedSession, barrier.renewedAttachment));
+        } else if (timers.renew(barrier.renewedSession, barrier.renewedAttachment)) {
             log.readIndex(barrier.token, Confirmation.QUORUM);
         }
     }

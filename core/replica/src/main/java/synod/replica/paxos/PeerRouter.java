@@ -169,7 +169,7 @@ final class PeerRouter {
     }
 
     private void onRenewal(NodeId from, PeerMessage.Renewal renewal) {
-        if (front.clients().renewUnlessEnding(renewal.session())) {
+        if (front.clients().renewUnlessEnding(renewal.session(), renewal.attachment())) {
             onBarrier(from, renewal.token(), Confirmation.QUORUM);
         }
     }

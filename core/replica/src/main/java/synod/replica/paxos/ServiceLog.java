@@ -86,7 +86,7 @@ public final class ServiceLog implements CommandLog {
     }
 
     @Override
-    public void awaitRenewal(long session, BooleanSupplier isWanted, Runnable then) {
-        barriers.openRenewal(session, isWanted).await(then);
+    public void awaitRenewal(long session, long attachment, BooleanSupplier isWanted, Runnable then) {
+        barriers.openRenewal(session, attachment, isWanted).await(then);
     }
 }

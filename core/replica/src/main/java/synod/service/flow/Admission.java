@@ -128,7 +128,7 @@ public final class Admission implements ClientSide {
 
     @Override
     public void onRequest(long connection, Bytes request) {
-        if (isDirect && work.hasRoom() && writes.hasRoom()) {
+        if (isDirect && work.hasRoom() && writes.hasRoom() && !control.hasUnattached()) {
             work.add(RequestCost.of(request));
             clients.onRequest(connection, request);
             work.addReplies(control.takeLongReplyBytes());
@@ -154,7 +154,8 @@ public final class Admission implements ClientSide {
                 connects.take(view, frame, now);
                 return;
             }
-            boolean isUnlimited = view.session() == 0 || RequestPaths.isVital(RequestCost.type(frame));
+            boolean isUnanswered = view.timeoutMillis() == 0;
+            boolean isUnlimited = isUnanswered || RequestPaths.isVital(RequestCost.type(frame));
             if (!settings.isOn() || (isUnlimited && limits.isEmpty())) {
                 waiting.pass(view, frame, isLate);
                 return;

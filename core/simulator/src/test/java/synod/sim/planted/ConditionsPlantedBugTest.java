@@ -57,7 +57,7 @@ final class ConditionsPlantedBugTest {
                         "a leader renews a session whose expiry it has submitted",
                         "after the last answer to its client",
                         "ZooKeeperClients",
-                        "lifetimes.expiry().renewUnlessEnding(session, server.now)",
+                        "lifetimes.expiry().renewUnlessEnding(session, attachment, server.now)",
                         "server.isLeading"),
                 PlantedBug.of(
                         "a reconnect is answered although the last server may end the session",

@@ -84,7 +84,10 @@ public final class PeerCodec {
                 out.writeLong(barrier.token());
             }
             case PeerMessage.QuorumBarrier barrier -> write(barrier, out);
-            case PeerMessage.Renewal renewal -> write(RENEWAL, renewal.token(), renewal.session(), out);
+            case PeerMessage.Renewal renewal -> {
+                write(RENEWAL, renewal.token(), renewal.session(), out);
+                out.writeLong(renewal.attachment());
+            }
             case PeerMessage.BarrierReply reply -> write(BARRIER_REPLY, reply.token(), reply.slot(), out);
             case PeerMessage.Touches touches -> write(touches, out);
             case PeerMessage.Progress progress -> write(progress, out);
@@ -332,7 +335,7 @@ public final class PeerCodec {
             case QUORUM_BARRIER, ROUTINE_BARRIER ->
                 new PeerMessage.QuorumBarrier(in.readLong(), decodeTouches(in), kind == ROUTINE_BARRIER);
             case BARRIER -> new PeerMessage.Barrier(in.readLong());
-            case RENEWAL -> new PeerMessage.Renewal(in.readLong(), in.readLong());
+            case RENEWAL -> new PeerMessage.Renewal(in.readLong(), in.readLong(), in.readLong());
             case BARRIER_REPLY -> new PeerMessage.BarrierReply(in.readLong(), in.readLong());
             case SNAPSHOT_REQUEST ->
                 new PeerMessage.SnapshotRequest(Fields.readSlot(in), Fields.readNatural(in), readMax(in));

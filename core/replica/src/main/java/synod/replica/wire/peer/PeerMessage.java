@@ -85,9 +85,9 @@ public sealed interface PeerMessage {
 
     /**
      * A {@link QuorumBarrier} for a session that waits for its attachment. It gets no answer if the leader has submitted the expiry of that
-     * session. Only at the seventh feature level.
+     * session, or knows another attachment. Only at the seventh feature level.
      */
-    record Renewal(long token, long session) implements PeerMessage {}
+    record Renewal(long token, long session, long attachment) implements PeerMessage {}
 
     /** Says that the sender, a voter, has not heard a leader for a while. Only for a peer that supports the fourth feature level. */
     record LeaderMissed() implements PeerMessage {}

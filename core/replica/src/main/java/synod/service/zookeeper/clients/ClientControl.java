@@ -110,6 +110,11 @@ public final class ClientControl {
         return clients.joining();
     }
 
+    /** Returns true if a client is connected, but has no {@link ClientView#session} yet. Its requests must wait before this service. */
+    public boolean hasUnattached() {
+        return clients.hasUnattached();
+    }
+
     /** A ping has arrived behind requests that wait for their admission. It counts now, and is answered after them. */
     public void onWaitingPing(long id) {
         ClientState connection = clients.find(id);

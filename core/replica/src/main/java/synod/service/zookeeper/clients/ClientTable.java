@@ -24,6 +24,7 @@ final class ClientTable {
     private final LongMap<ClientState> bySession = new LongMap<>();
     private final WorkMeter work;
     private int joining;
+    private int unattached;
 
     ClientTable(ServerContext server, Replies replies, Backpressure backpressure, Authentication authentication) {
         this.connections = server.connections;
@@ -149,10 +150,8 @@ final class ClientTable {
 
     /** The log has answered a connection that was waiting. */
     void endJoin(ClientState connection) {
-        joining -= isJoining(connection) ? 1 : 0;
+        endWait(connection);
         connection.state = ClientState.State.OPEN;
-        connection.isUnattached = false;
-        connection.reconnect = null;
     }
 
     /** A connection gets its answer before its attachment. The session stays bound to its older connection, which its client may still use. */
@@ -160,10 +159,26 @@ final class ClientTable {
         connection.session = session;
         connection.isUnattached = true;
         joining--;
+        unattached++;
+        // Thousands of attachments can share one slow commit, and must not use up the limit for the requests of other
+        // clients.
+        backpressure.add(-1);
     }
 
-    private static boolean isJoining(ClientState connection) {
-        return connection.state == ClientState.State.JOINING && !connection.isUnattached;
+    /** Returns true if a connection has its answer, and waits for its attachment. */
+    boolean hasUnattached() {
+        return unattached > 0;
+    }
+
+    private void endWait(ClientState connection) {
+        if (connection.isUnattached) {
+            unattached--;
+            backpressure.add(1);
+        } else if (connection.state == ClientState.State.JOINING) {
+            joining--;
+        }
+        connection.isUnattached = false;
+        connection.reconnect = null;
     }
 
     /** Visits all connections with their whole state. The visitor must not close any. */
@@ -184,7 +199,7 @@ final class ClientTable {
     }
 
     private void forget(ClientState connection) {
-        joining -= isJoining(connection) ? 1 : 0;
+        endWait(connection);
         connection.gone = true;
         connection.state = ClientState.State.CLOSING;
         connection.paused = null;

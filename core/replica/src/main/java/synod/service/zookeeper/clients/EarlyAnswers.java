@@ -27,15 +27,17 @@ final class EarlyAnswers {
 
     private final ServerContext server;
     private final Replies replies;
+    private final Authentication authentication;
     private final LeaseTimes times;
     private final Greeting greeting;
 
     /** The reconnects that are still within their patience, oldest first. */
     private final ArrayDeque<Reconnect> recent = new ArrayDeque<>();
 
-    EarlyAnswers(ServerContext server, Replies replies, Greeting greeting) {
+    EarlyAnswers(ServerContext server, Connections connections, Greeting greeting) {
         this.server = server;
-        this.replies = replies;
+        this.replies = connections.replies();
+        this.authentication = connections.authentication();
         this.times = new LeaseTimes(server.settings.tickNanos());
         this.greeting = greeting;
     }
@@ -71,6 +73,7 @@ final class EarlyAnswers {
         Reconnect reconnect = connection.reconnect;
         if (reconnect == null
                 || !connection.takesEarlyPings()
+                || !authentication.isProvedEnough(connection)
                 || RequestHeader.decode(frame).type() != OpCode.PING) {
             return false;
         }
@@ -89,6 +92,9 @@ final class EarlyAnswers {
         private final long session;
         private final int timeoutMillis;
 
+        /** The attachment that this one replaces. */
+        private final long attachment;
+
         /** The time of the last question to the leader; before the first one, that of the connect request. */
         private long askedAt = server.now;
 
@@ -96,6 +102,7 @@ final class EarlyAnswers {
             this.connection = connection;
             this.session = session;
             this.timeoutMillis = timeoutMillis;
+            this.attachment = server.state.sessions().attachment(session);
         }
 
         private boolean isWaiting() {
@@ -107,7 +114,8 @@ final class EarlyAnswers {
             long sendsUntil = server.leased.clock.nanos() + times.sendingNanos(timeoutMillis);
             askedAt = sentAt;
             if (isUseful(sendsUntil)) {
-                server.log.awaitRenewal(session, () -> isUseful(sendsUntil), () -> onRenewed(sentAt, sendsUntil));
+                server.log.awaitRenewal(
+                        session, attachment, () -> isUseful(sendsUntil), () -> onRenewed(sentAt, sendsUntil));
             }
         }
 

@@ -75,7 +75,7 @@ final class SessionHandshake {
         this.times = new LeaseTimes(settings.tickNanos());
         this.log = server.log;
         this.pausedFrames = pausedFrames;
-        this.early = new EarlyAnswers(server, replies, this::answerEarly);
+        this.early = new EarlyAnswers(server, connections, this::answerEarly);
     }
 
     EarlyAnswers early() {
@@ -232,19 +232,19 @@ final class SessionHandshake {
         if (request.sessionId() == 0) {
             create(request, timeoutMillis);
         } else {
-            attach(request, timeoutMillis);
-            if (!hasZab() && state.sessions().contains(request.sessionId()) && hasPassword(request)) {
-                early.onAttaching(connection, request.sessionId(), timeoutMillis);
-            }
+            attach(connection, request, timeoutMillis);
         }
         leases.onJoining(connection, timeoutMillis);
         await(connection, new PendingRequests.Paused(request, 0, new ArrayDeque<>(0)));
     }
 
-    private void attach(ConnectRequest request, int timeoutMillis) {
+    private void attach(ClientState connection, ConnectRequest request, int timeoutMillis) {
         long session = request.sessionId();
         if (!hasZab()) {
             RequestWriter.moveSession(log.begin(), session, timeoutMillis, hashOf(request), attachmentOf(session));
+            if (state.sessions().contains(session) && hasPassword(request)) {
+                early.onAttaching(connection, session, timeoutMillis);
+            }
             return;
         }
         if (hasPassword(request)) {
@@ -267,7 +267,7 @@ final class SessionHandshake {
     void onOvertaken(ClientState connection) {
         ConnectRequest request = connection.paused == null ? null : connection.paused.request();
         if (request != null && isNew(connection) && !hasMovedDuringPause(request.sessionId())) {
-            attach(request, timeoutOf(request));
+            attach(connection, request, timeoutOf(request));
             log.submit(connection.id);
         } else {
             clients.close(connection, CloseReason.SESSION_MOVED);

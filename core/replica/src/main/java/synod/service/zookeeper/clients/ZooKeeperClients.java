@@ -365,9 +365,9 @@ public final class ZooKeeperClients implements ClientSide {
                 .toArray());
     }
 
-    /** Restarts the timer of a session whose client reconnects; for the leader. Returns false if the session is about to end. */
-    public boolean renewUnlessEnding(long session) {
-        return lifetimes.expiry().renewUnlessEnding(session, server.now);
+    /** Restarts the timer of a session whose client reconnects; for the leader. See {@link SessionExpiry#renewUnlessEnding}. */
+    public boolean renewUnlessEnding(long session, long attachment) {
+        return lifetimes.expiry().renewUnlessEnding(session, attachment, server.now);
     }
 
     @Override

@@ -142,9 +142,13 @@ public final class SessionExpiry {
         return hasTimer || !sessions.contains(session);
     }
 
-    /** Restarts the timer of a session. Returns false if this server does not lead, or if the session is revoked or about to expire. */
-    public boolean renewUnlessEnding(long session, long now) {
-        return leading && !ending.contains(session) && !sessions.isRevoked(session) && timers.touch(session, time(now));
+    /** Restarts the timer of a session. Returns false if this server does not lead, or if the session has another attachment, is revoked, or is about to expire. */
+    public boolean renewUnlessEnding(long session, long attachment, long now) {
+        return leading
+                && sessions.attachment(session) == attachment
+                && !ending.contains(session)
+                && !sessions.isRevoked(session)
+                && timers.touch(session, time(now));
     }
 
     /** Visits the sessions that have no timer, because this leader has submitted their expiry. */

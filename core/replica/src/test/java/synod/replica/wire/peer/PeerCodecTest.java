@@ -208,7 +208,7 @@ class PeerCodecTest {
                 random.nextBoolean(), List.of(new PeerMessage.Limits.Entry(bytes(), random.nextInt(1_000)))));
         all.add(new PeerMessage.SendAgain());
         all.add(new PeerMessage.LeaderMissed());
-        all.add(new PeerMessage.Renewal(random.nextLong(), random.nextLong()));
+        all.add(new PeerMessage.Renewal(random.nextLong(), random.nextLong(), slot()));
         all.add(new PeerMessage.CopyReport(7, 9, true, false, true));
         all.add(new PeerMessage.Overtaken(NodeId.of(3), 7, true, false));
         all.add(new PeerMessage.ForeignVoter(NodeId.of(3), true));
