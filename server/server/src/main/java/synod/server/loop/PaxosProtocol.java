@@ -231,6 +231,8 @@ final class PaxosProtocol implements NodeProtocol {
 
     @Override
     public void stopLinks() {
+        // The start may have failed before the loading, and the folder is released next.
+        startRecorded.join();
         if (peers != null) {
             peers.stop();
         }
