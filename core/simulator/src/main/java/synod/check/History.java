@@ -23,8 +23,17 @@ public final class History {
      * @param answeredAt moment of the result. If the result is unknown, the moment after which the operation can no
      *     longer take effect, or {@link #NEVER}
      * @param answer the result; {@link Answer.Unknown} until there is one
+     * @param reconnectedAt if the result is unknown, the moment of the next connection of its session, or {@link #NEVER}. The
+     *     operation cannot take effect after a request of that connection
      */
-    public record Entry(int id, long session, Operation operation, long askedAt, long answeredAt, Answer answer) {
+    public record Entry(
+            int id,
+            long session,
+            Operation operation,
+            long askedAt,
+            long answeredAt,
+            Answer answer,
+            long reconnectedAt) {
         /** Returns true if the result is unknown. */
         public boolean isUnknown() {
             return answer instanceof Answer.Unknown;
@@ -45,12 +54,12 @@ public final class History {
     /** Records an operation before it is sent. Returns its id, for {@link #answer}. */
     public synchronized int ask(long session, Operation operation) {
         int id = entries.size();
-        entries.add(new Entry(id, session, operation, moment++, NEVER, new Answer.Unknown()));
+        entries.add(new Entry(id, session, operation, moment++, NEVER, new Answer.Unknown(), NEVER));
         open.computeIfAbsent(session, key -> new ArrayList<>()).add(id);
         return id;
     }
 
-    /** Records a result. After {@link Answer.Unknown}, the operation can take effect until its session reconnects or ends. */
+    /** Records a result. After {@link Answer.Unknown}, the operation can take effect until its session ends, or gets a result on a later connection. */
     public synchronized void answer(int id, Answer answer) {
         Entry entry = entry(id);
         if (!entry.isUnknown()) {
@@ -60,10 +69,15 @@ public final class History {
         if (answer instanceof Answer.Unknown) {
             return;
         }
-        entries.set(id, new Entry(id, entry.session, entry.operation, entry.askedAt, now, answer));
+        entries.set(id, new Entry(id, entry.session, entry.operation, entry.askedAt, now, answer, NEVER));
         List<Integer> ofSession = open.get(entry.session);
         if (ofSession != null) {
             ofSession.remove((Integer) id);
+            List<Integer> earlier = ofSession.stream()
+                    .filter(lost -> entry(lost).reconnectedAt < entry.askedAt)
+                    .toList();
+            earlier.forEach(lost -> endAt(lost, now));
+            ofSession.removeAll(earlier);
         }
     }
 
@@ -79,19 +93,35 @@ public final class History {
 
     /** Records that a session has ended on every server. None of its operations can take effect any more. */
     public synchronized void sessionEnded(long session) {
-        reconnected(session);
-    }
-
-    /** Records that a session has a new connection. None of its earlier operations can take effect any more. */
-    public synchronized void reconnected(long session) {
         List<Integer> ofSession = open.remove(session);
         long now = moment++;
         if (ofSession != null) {
-            for (int id : ofSession) {
-                Entry entry = entry(id);
-                entries.set(id, new Entry(id, session, entry.operation, entry.askedAt, now, entry.answer));
-            }
+            ofSession.forEach(id -> endAt(id, now));
         }
+    }
+
+    /** Records that a session has a new connection. Its earlier operations take effect before the requests of that connection, or never. */
+    public synchronized void reconnected(long session) {
+        long now = moment++;
+        for (int id : open.getOrDefault(session, List.of())) {
+            Entry lost = entry(id);
+            entries.set(
+                    id,
+                    new Entry(
+                            id,
+                            session,
+                            lost.operation,
+                            lost.askedAt,
+                            NEVER,
+                            lost.answer,
+                            Math.min(now, lost.reconnectedAt)));
+        }
+    }
+
+    private void endAt(int id, long now) {
+        Entry lost = entry(id);
+        entries.set(
+                id, new Entry(id, lost.session, lost.operation, lost.askedAt, now, lost.answer, lost.reconnectedAt));
     }
 
     /** Returns all operations, in the order of their requests. */

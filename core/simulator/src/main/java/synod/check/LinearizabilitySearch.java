@@ -21,7 +21,7 @@ import synod.check.ZnodeModel.State;
  * this improvement (Lowe), the search would take too long.
  *
  * <p>An operation with an unknown result has a request only. The search tries it last, and may leave it out. It must
- * not take effect after an operation that was requested when its session had already ended.
+ * not take effect after an operation that was requested when its session had already ended, or on a later connection of that session.
  */
 final class LinearizabilitySearch {
     /**
@@ -32,6 +32,9 @@ final class LinearizabilitySearch {
         final @Nullable Entry entry;
         final boolean isAnswer;
         final int index;
+
+        /** For an unknown result, the operations of later connections that {@link #latestRequest} does not cover. */
+        final List<Node> successors = new ArrayList<>(0);
 
         @Nullable
         Node answer;
@@ -136,6 +139,14 @@ final class LinearizabilitySearch {
                 lastUnknown = append(lastUnknown, request);
             }
         }
+        for (Node lost = unknown.next; lost != null; lost = lost.next) {
+            Entry entry = entryOf(lost);
+            if (entry.reconnectedAt() < entry.answeredAt()) {
+                byMoment.subMap(entry.reconnectedAt(), entry.answeredAt()).values().stream()
+                        .filter(node -> !node.isAnswer && entryOf(node).session() == entry.session())
+                        .forEach(lost.successors::add);
+            }
+        }
         Node last = known;
         for (Node node : byMoment.values()) {
             last = append(last, node);
@@ -202,7 +213,7 @@ final class LinearizabilitySearch {
         State after = isUnknown
                 ? model.afterUnknown(state, entry.operation())
                 : model.after(state, entry.operation(), entry.answer());
-        if (after == null || (isUnknown && (after.equals(state) || entry.answeredAt() < latestRequest))) {
+        if (after == null || (isUnknown && (after.equals(state) || isTooLate(node)))) {
             return false;
         }
         done[node.index >> 6] |= 1L << node.index;
@@ -218,6 +229,11 @@ final class LinearizabilitySearch {
             node.answer.remove();
         }
         return true;
+    }
+
+    private boolean isTooLate(Node lost) {
+        return entryOf(lost).answeredAt() < latestRequest
+                || lost.successors.stream().anyMatch(next -> (done[next.index >> 6] & (1L << next.index)) != 0);
     }
 
     private Node undo() {

@@ -162,6 +162,37 @@ final class LinearizabilityTest {
     }
 
     @Test
+    void anUnknownWriteMayTakeEffectUntilTheFirstResultAfterAReconnect() {
+        run(1, new Create("/a", "x"), ok(0));
+        run(1, new SetData("/a", "y", ANY), new Answer.Unknown());
+        history.reconnected(1);
+        run(2, new Get("/a"), read("x", 0));
+        run(1, new Get("/a"), read("y", 1));
+        assertThat(verdict().isGood()).isTrue();
+    }
+
+    @Test
+    void findsAnUnknownWriteThatTheFirstReadAfterAReconnectHasMissed() {
+        run(1, new Create("/a", "x"), ok(0));
+        run(1, new SetData("/a", "y", ANY), new Answer.Unknown());
+        history.reconnected(1);
+        run(1, new Get("/a"), read("x", 0));
+        run(2, new Get("/a"), read("y", 1));
+        assertThat(verdict()).isInstanceOf(Verdict.Broken.class);
+    }
+
+    @Test
+    void findsAnUnknownWriteAfterAResultForAnotherKey() {
+        run(1, new Create("/a", "x"), ok(0));
+        run(1, new SetData("/a", "y", ANY), new Answer.Unknown());
+        history.reconnected(1);
+        run(1, new Create("/b", "x"), ok(0));
+        run(2, new Get("/a"), read("x", 0));
+        run(2, new Get("/a"), read("y", 1));
+        assertThat(verdict()).isInstanceOf(Verdict.Broken.class);
+    }
+
+    @Test
     void aMultiIsOneStep() {
         run(1, new Multi(List.of(new Create("/a", "x"), new Create("/b", "x"))), Done.at(0));
         run(1, new Multi(List.of(new SetData("/a", "y", ANY), new Delete("/b", 4))), no(Reason.BAD_VERSION));
