@@ -43,6 +43,9 @@ public final class BackupWorkload implements Workload {
     private final List<BackupFile> files = new ArrayList<>();
     private int wanted = Integer.MAX_VALUE;
 
+    /** The last write that this ensemble has acknowledged. After a switchover, the clients write at another site. */
+    private long acknowledgedZxid;
+
     public BackupWorkload(long seed) {
         random = new SplittableRandom(seed ^ 0xbac4L);
     }
@@ -71,7 +74,7 @@ public final class BackupWorkload implements Workload {
 
     @Override
     public void onCreated(World world) {
-        ledger.offer(world, (server, zxid) -> {});
+        ledger.offer(world, (server, zxid) -> acknowledgedZxid = Math.max(acknowledgedZxid, zxid));
         for (SimServer node : world.nodes()) {
             sources.put(
                     node.id, new Backups((kind, slot, input) -> node.toNode(input), node::node, () -> new Files(node)));
@@ -106,7 +109,7 @@ public final class BackupWorkload implements Workload {
 
     /** There are no backups with ZAB. */
     private void syncAndRequest(World world, SimServer node) {
-        long floor = ledger.lastZxid();
+        long floor = acknowledgedZxid;
         node.input(replica -> {
             Runnable giveUp = source(node).sync(isSynced -> {
                 if (isSynced) {
