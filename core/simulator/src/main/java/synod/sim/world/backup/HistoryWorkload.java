@@ -58,7 +58,8 @@ public final class HistoryWorkload implements Workload {
     private static final int PAGE_CHANGES = 50;
     private static final int FRAME_BYTES = 4 << 10;
     private static final String LEDGER = "/history";
-    private static final Caller SUPER = new Caller(1, List.of(Identity.of("super", "")), false, FeatureLevel.THIRD);
+    private static final Caller SUPER =
+            new Caller(1, List.of(Identity.of("super", "")), false, FeatureLevel.SUPPORTED.highest());
 
     private static final Restorer ADMIN = new Restorer() {
         @Override
