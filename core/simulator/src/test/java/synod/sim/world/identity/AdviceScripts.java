@@ -87,7 +87,7 @@ final class AdviceScripts extends IdentityScript {
 
         forbid(
                 "a recovery is advised beside a working quorum",
-                () -> misled.status().remedy() == Remedy.RECOVER);
+                () -> misled.status().state() == State.STUCK || misled.status().remedy() == Remedy.RECOVER);
         require(misled.hasAllLinks() && !misled.isServing(), "the voter has not met the strangers");
     }
 
