@@ -123,7 +123,7 @@ final class ReplicaPlantedBugTest {
                                 "after its election, which is less than",
                                 "SessionClosing",
                                 "        if (in.readLong() == termOf(turn)) {",
-                                "        if (in.readLong() >= 0) {")
+                                "        if (in.readLong() != 0) {")
                         .and("SessionExpiry", "        if (isFollowed) {", "        if (leading) {")
                         .inScript("expiryChosenAfterElection"),
                 PlantedBug.of(
@@ -146,6 +146,7 @@ final class ReplicaPlantedBugTest {
                                 "SessionReports",
                                 " && each.requests <= outgoing.appliedRequests()",
                                 "")
+                        .and("EarlyAnswers", "recent.addLast(reconnect);", "")
                         .inScript("congestedLink"),
                 PlantedBug.of(
                                 "retransmissions keep a thin link congested",

@@ -14,6 +14,7 @@ import synod.replica.ReplicaSettings;
 import synod.replica.Services;
 import synod.replica.paxos.PaxosReplica;
 import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.access.Schemes;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.history.ChangeGroup;
 import synod.service.zookeeper.history.ChangePage;
@@ -58,8 +59,11 @@ public final class HistoryWorkload implements Workload {
     private static final int PAGE_CHANGES = 50;
     private static final int FRAME_BYTES = 4 << 10;
     private static final String LEDGER = "/history";
-    private static final Caller SUPER =
-            new Caller(1, List.of(Identity.of("super", "")), false, FeatureLevel.SUPPORTED.highest());
+    private static final Caller SUPER = new Caller(
+            1,
+            List.of(Identity.of("super", ""), new Identity(Schemes.RESTORE, Bytes.EMPTY)),
+            false,
+            FeatureLevel.SUPPORTED.highest());
 
     private static final Restorer ADMIN = new Restorer() {
         @Override
