@@ -24,6 +24,7 @@ final class RollbackPlantedBugTest {
                                 "paxos.ServingMonitor",
                                 "matching.hasMetDivergedMember(now)",
                                 "!matching.divergedMembers(now).isEmpty()")
+                        .and("paxos.ServingMonitor", "history != History.OVERTAKEN && mayBeAbandoned(now)", "false")
                         .inScript("leaderWakesAfterARestore"),
                 PlantedBug.of(
                                 "a server stays open although the others have left its history",

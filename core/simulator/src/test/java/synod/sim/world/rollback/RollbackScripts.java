@@ -5,6 +5,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.FaultPlan;
 import synod.sim.world.Workload;
 import synod.sim.world.WorldSettings;
@@ -60,35 +61,40 @@ public final class RollbackScripts {
                 .failure();
     }
 
-    /** A leader pauses, and its restored followers write another history. One of them restarts as it wakes up. */
+    /**
+     * A leader pauses, and its restored followers write another history. When it wakes up, it hears only one of them, whose connection then
+     * ends. The pause is too short to make its data too old for clients.
+     */
     public static @Nullable String leaderWakesAfterARestore(long seed) {
-        // Two restored disks and a bad one would leave no whole log.
-        Workload faults = new Rollbacks.FewerFaults(Set.of(FaultPlan.Group.BAD_DISKS));
+        Workload faults = new Rollbacks.FewerFaults(Set.of(FaultPlan.Group.values()));
         RollbackWorld ensemble =
                 new RollbackWorld(new WorldSettings(3, 0, 0, 0, 0, true, true), seed, null, List.of(faults));
         List<SimServer> servers = ensemble.world.nodes();
         SimServer keeper = servers.get(0);
+        SimServer witness = servers.get(1);
         List<SimServer> losers = servers.subList(1, 3);
         return ensemble.run(() -> {
                     List<Copy> copies = losers.stream()
                             .map(server -> ensemble.copy(server, CrashStyle.KEPT))
                             .toList();
                     ensemble.write(50, 1);
-                    ensemble.stop(keeper);
-                    copies.forEach(ensemble::restore);
-                    servers.forEach(ensemble::start);
-                    ensemble.passUntil(15 * SECOND, keeper::isServing);
-                    long wakesAt = ensemble.world.now() + 12 * SECOND;
-                    keeper.pause(12 * SECOND);
                     ensemble.pass(SECOND);
-                    ensemble.write(5, 1);
+                    long wakesAt = ensemble.world.now() + 3 * SECOND;
+                    keeper.pause(3 * SECOND);
+                    ensemble.world.network().interrupt(keeper.id, servers.get(2).id, 4 * SECOND, true);
+                    copies.forEach(ensemble::restore);
+                    losers.forEach(ensemble::start);
+                    ensemble.writers.order(5, 1);
                     ensemble.pass(wakesAt - ensemble.world.now() - SECOND / 100);
-                    losers.stream().filter(server -> !server.isLeading()).forEach(ensemble::restart);
-                    // The new leader replaces its silent link, so the last news that the old one reads is a new
-                    // connection.
-                    ensemble.leader()
-                            .ifPresent(leader -> ensemble.world.network().relink(leader, keeper.id));
-                    ensemble.pass(6 * SECOND);
+                    boolean hasForked = witness.isServing()
+                            && !ensemble.checker.of(witness).history.agreesWith(ensemble.checker.of(keeper).history);
+                    ensemble.world.network().interrupt(keeper.id, witness.id, SECOND, false);
+                    ensemble.world.network().relink(witness, keeper.id);
+                    ensemble.pass(SECOND / 10);
+                    if (hasForked && keeper.isServing()) {
+                        throw new ViolationException(
+                                "fork: " + keeper + " serves after its pause, although it has met another history");
+                    }
                 })
                 .failure();
     }
