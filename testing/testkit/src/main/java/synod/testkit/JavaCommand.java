@@ -145,8 +145,9 @@ public final class JavaCommand {
     }
 
     private static void await(Process process) throws IOException {
+        // The dump needs half a minute of the processor, and shares it with the builds of other tests.
         process.onExit()
-                .completeOnTimeout(process, Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS)
+                .completeOnTimeout(process, 3 * Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS)
                 .join();
         if (process.isAlive() || process.exitValue() != 0) {
             process.destroyForcibly();
