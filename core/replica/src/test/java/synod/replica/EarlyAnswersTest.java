@@ -16,6 +16,7 @@ import synod.service.zookeeper.access.Schemes;
 import synod.wire.zookeeper.OpCode;
 
 /** A client moves from the leader to a follower while all disks stall. */
+@SuppressWarnings("NullAway.Init") // Each test starts its ensemble, with its own settings.
 final class EarlyAnswersTest {
     private static final long MILLISECOND = 1_000_000L;
     private static final int TIMEOUT = 8_000;
