@@ -18,7 +18,7 @@ import synod.jta.ConnectionSource.Wear;
  * provides the library of Agroal.
  *
  * <p>The connections follow the rules of {@link SynodTransactions#dataSource(String, javax.sql.XADataSource)}, with two differences. A
- * connection from before {@code begin} refuses new statements, and its older ones join with a branch of their own. A connection from
+ * connection from before {@code begin} joins with a branch of its own. A connection from
  * inside a transaction refuses new statements of a thread without that transaction.
  *
  * <p>Agroal has no interface that reports the execution of a statement. So this class replaces the connection of the driver in a private
@@ -161,8 +161,8 @@ public final class AgroalTransactions implements TransactionIntegration {
 
         void hold() {
             setTarget(connection, new ConnectionHandle(this, lent, null, transactions::transaction).proxy);
-            // Agroal refuses new statements while this is true.
-            connection.transactionCheckCallback(() -> working() != null);
+            // If Agroal saw the transaction, it would refuse the statements that the target lets join it.
+            connection.transactionCheckCallback(() -> false);
         }
 
         void enlist(SynodTransaction transaction) throws SQLException {

@@ -281,7 +281,8 @@ final class EscapesIT {
         try (AgroalDataSource pool = Pools.agroal(transactions, "pg", machines.postgres, step -> {});
                 Connection early = pool.getConnection()) {
             begin();
-            assertThatThrownBy(() -> execute(early, insert(1))).isInstanceOf(SQLException.class);
+            execute(early, insert(1));
+            assertThat(rows("pg")).isEmpty();
             Connection outer = pool.getConnection();
             execute(outer, insert(2));
             Transaction suspended = transactions.suspend();
@@ -291,7 +292,7 @@ final class EscapesIT {
             transactions.resume(suspended);
             transactions.commit();
         }
-        assertThat(rows("pg")).containsExactly(2);
+        assertThat(rows("pg")).containsExactly(1, 2);
     }
 
     @ParameterizedTest
