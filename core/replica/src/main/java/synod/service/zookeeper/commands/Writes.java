@@ -69,6 +69,7 @@ public interface Writes {
                         UPGRADE_WITH_HASH,
                         MOVE_SESSION,
                         REVOKE_SESSION,
+                        MARK_SILENT,
                         PURGE_HISTORY,
                         OF_LOCAL_SESSION -> throw new MalformedBytesException("only Multi-Paxos has this command");
                 case REMOVE_LAPSED -> writes.removeExpired(in.readSized());

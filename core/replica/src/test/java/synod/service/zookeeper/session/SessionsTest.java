@@ -114,7 +114,8 @@ final class SessionsTest {
     }
 
     private static void change(Sessions live, Random random, List<Long> ids, Map<Long, List<Long>> twin, long zxid) {
-        long attachment = random.nextLong() >>> 1;
+        // Attachments are counted from 1, so the two highest bits are free for marks.
+        long attachment = random.nextLong() >>> 2;
         int timeout = random.nextInt(10_000);
         if (ids.isEmpty() || random.nextInt(3) == 0) {
             long id = live.create(timeout, attachment, zxid);
