@@ -1,6 +1,6 @@
 package synod.service.zookeeper.session;
 
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
@@ -34,7 +34,7 @@ public final class AbandonedSessions {
     private final int tickMillis;
 
     /** The sessions whose mark is submitted, and whose client was not heard since. */
-    private final Set<Long> marking = new HashSet<>();
+    private final Set<Long> marking = new LinkedHashSet<>();
 
     private boolean hasMarks;
 
