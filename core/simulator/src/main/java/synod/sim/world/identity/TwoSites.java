@@ -178,6 +178,7 @@ final class TwoSites {
                                                             .get(NAME))
                                                     .phase()
                                             == MirrorPhase.FINISHED));
+            denyFailback();
             submit(source, new ShippingCommand.Configure(following(mirror), false));
         } else if (!world.passUntil(
                 20 * SECOND, () -> all(source, node -> !shipping(node).isReadOnly()))) {
@@ -208,6 +209,16 @@ final class TwoSites {
                                     .zxid())
                             .max()
                             .orElseThrow());
+        }
+    }
+
+    /** A promoted site cannot tell after its recovery whether the old source has taken over again. The manual leaves that to the operator. */
+    private void denyFailback() {
+        for (String id : shipping(anyNode(mirror)).awaitedMirrors()) {
+            if (ShippingState.isOldSource(id)) {
+                world.count("failback denied by hand");
+                operate(mirror, (tasks, then) -> tasks.forget(id, then));
+            }
         }
     }
 
