@@ -188,12 +188,13 @@ public sealed interface ConsensusNote extends Note {
     }
 
     /**
-     * A linearizable read may be answered.
+     * A linearizable read may be answered. If the slot is not chosen yet, a second note with a lower one can follow.
      *
      * @param token the token of the question
      * @param slot answer when everything up to this slot is applied
+     * @param asker the peer that has asked; null for this node
      */
-    record ReadReady(long token, long slot) implements ConsensusNote {
+    record ReadReady(long token, long slot, @Nullable NodeId asker) implements ConsensusNote {
         @Override
         public LogLine logLine() {
             return LogLine.NONE;
@@ -204,8 +205,9 @@ public sealed interface ConsensusNote extends Note {
      * A linearizable read cannot be answered here, because this node does not lead.
      *
      * @param token the token of the question
+     * @param asker the peer that has asked; null for this node
      */
-    record ReadRefused(long token) implements ConsensusNote {
+    record ReadRefused(long token, @Nullable NodeId asker) implements ConsensusNote {
         @Override
         public LogLine logLine() {
             return LogLine.NONE;

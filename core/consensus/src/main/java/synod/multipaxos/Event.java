@@ -35,11 +35,12 @@ public sealed interface Event {
      *
      * @param command must not change
      * @param mayBeEarly true if the early votes of all voters may choose it
+     * @param isOrdinary true if a follower may learn it before the leader. All voters must understand {@link Notice.Allowed#COUNTING}
      */
-    record Propose(Bytes command, boolean mayBeEarly) implements Event {
-        /** Proposes a command that needs the disks of a quorum. */
+    record Propose(Bytes command, boolean mayBeEarly, boolean isOrdinary) implements Event {
+        /** Proposes a command that needs the disks of a quorum, and that the leader learns first. */
         public Propose(Bytes command) {
-            this(command, false);
+            this(command, false, false);
         }
     }
 
@@ -50,11 +51,18 @@ public sealed interface Event {
      * @param token identifies the question in the answer
      * @param isLeaseEnough true if a valid lease is enough; otherwise the leader asks a quorum
      * @param mayWait true if nobody waits for the answer, so that the next regular round of heartbeats is early enough
+     * @param asker the peer that has the read; null for this node
+     * @param vote the {@link MultiPaxos#askerVote} of that peer
      */
-    record ReadIndex(long token, boolean isLeaseEnough, boolean mayWait) implements Event {
-        /** Creates a question for which a client waits. */
+    record ReadIndex(
+            long token,
+            boolean isLeaseEnough,
+            boolean mayWait,
+            @Nullable NodeId asker,
+            @Nullable AskerVote vote) implements Event {
+        /** Creates a question for which a client of this node waits. */
         public ReadIndex(long token, boolean isLeaseEnough) {
-            this(token, isLeaseEnough, false);
+            this(token, isLeaseEnough, false, null, null);
         }
     }
 

@@ -16,6 +16,7 @@ final class Follower {
     private final IdentityStore identityStore;
     private final VotingStatus votingStatus;
     private final PrepareHandler prepareHandler;
+    private final FollowerVotes votes;
 
     /** The time since the first heartbeat in a row that does not list this node, without the gaps between heartbeats. */
     private long unheardNanos;
@@ -36,7 +37,8 @@ final class Follower {
             Learner learner,
             IdentityStore identityStore,
             VotingStatus votingStatus,
-            PrepareHandler prepareHandler) {
+            PrepareHandler prepareHandler,
+            FollowerVotes votes) {
         this.members = members;
         this.settings = settings;
         this.acceptor = acceptor;
@@ -44,6 +46,7 @@ final class Follower {
         this.identityStore = identityStore;
         this.votingStatus = votingStatus;
         this.prepareHandler = prepareHandler;
+        this.votes = votes;
     }
 
     /**
@@ -81,6 +84,9 @@ final class Follower {
                 Message.Accepted vote = new Message.Accepted(message.ballot(), message.firstSlot(), last, generations);
                 acceptor.earlyVotes().vote(from, vote, lastBefore, out);
                 out.send(from, vote);
+                if (votes.isQuorumWith(message.ballot())) {
+                    out.send(members.self(), vote);
+                }
             }
         }
         learner.onWatermark(message.ballot(), message.chosenUpTo(), now, out);
@@ -154,7 +160,8 @@ final class Follower {
                 learner.chosenUpTo(),
                 identityStore.generations(),
                 members.isVoter() ? 0 : identityStore.identity().diskId(),
-                isVoting ? storedMembershipSlot : 0);
+                isVoting ? storedMembershipSlot : 0,
+                votes.deliveredAtMost());
         out.sendAhead(from, lastAck);
     }
 

@@ -1,6 +1,5 @@
 package synod.multipaxos;
 
-import java.util.ArrayDeque;
 import java.util.List;
 import synod.kernel.Effects;
 import synod.kernel.NodeId;
@@ -13,13 +12,14 @@ import synod.paxos.Ballot;
  * <p>Each round wakes every member, so the leader uses the longer of two intervals while nothing depends on the answers.
  */
 final class Heartbeats {
-    /** Maximum number of waiting reads. The leader refuses more. */
-    private static final int MAX_READS = 1 << 16;
+    /** Reads start no further round while this many are in flight. They are spread over twice the round trip. */
+    private static final int MAX_OPEN_ROUNDS = 32;
+
+    /** On a link that is faster than this, a read waits for the answers to the last round, because that saves work. */
+    private static final long MIN_SPACING_NANOS = 500_000L;
 
     /** The answers also tell how far each member has learnt, which paces the proposals. After this many bytes they must be fresh. */
     private static final int BUSY_BYTES = 64 << 10;
-
-    private record PendingRead(long token, long slot, long round, long askedAt) {}
 
     private final MembershipIndex members;
     private final PaxosSettings settings;
@@ -31,7 +31,7 @@ final class Heartbeats {
     private final PauseDetector pauses;
     private final long beganAt;
 
-    private final ArrayDeque<PendingRead> reads = new ArrayDeque<>();
+    private final LeaderReads reads;
     private long round;
 
     /** The highest round that an accept quorum has answered. */
@@ -55,6 +55,9 @@ final class Heartbeats {
     /** The last round for which a client waits. */
     private long awaitedRound;
 
+    /** The time of the last round for which a client has waited. */
+    private long awaitedAt = Progress.NEVER;
+
     /** The size of the proposals since the last round began. */
     private long proposedBytes;
 
@@ -63,12 +66,14 @@ final class Heartbeats {
             PaxosSettings settings,
             Acceptor acceptor,
             Learner learner,
+            LeaderReads reads,
             Ballot ballot,
             long now) {
         this.members = members;
         this.settings = settings;
         this.acceptor = acceptor;
         this.learner = learner;
+        this.reads = reads;
         this.peers = learner.peers();
         this.ballot = ballot;
         this.sent = new SentRounds(settings);
@@ -79,7 +84,7 @@ final class Heartbeats {
     }
 
     long dueAt() {
-        return dueAt;
+        return Math.min(dueAt, awaitedRoundAt());
     }
 
     /** Returns true if there is no other member. Then nobody waits for a heartbeat, and nobody else can be elected. */
@@ -92,6 +97,7 @@ final class Heartbeats {
         // An unanswered round may be lost, and so may the next one.
         boolean isIdle = confirmedRound == round && awaitedRound <= round && !sent.asksForLease(now);
         round++;
+        awaitedAt = round == awaitedRound ? now : awaitedAt;
         proposedBytes = 0;
         long roundTripNanos = confirmedRound == 0 ? settings.leaseNanos() : confirmedAt - confirmedSentAt;
         long leaseNanos = sent.add(now, roundTripNanos);
@@ -140,7 +146,7 @@ final class Heartbeats {
             voter.onFollowed(now);
         }
         if (ack.round() > voter.round() && sent.isKnown(ack.round())) {
-            voter.onRound(now, ack.round(), sent.sentAt(ack.round()));
+            voter.onRound(now, ack, sent.sentAt(ack.round()));
             count(now, out);
         }
     }
@@ -168,13 +174,18 @@ final class Heartbeats {
                 hasLease = true;
             }
         }
-        answerReads(out);
+        reads.onAnswers(confirmedRound, confirmedSentAt, out);
     }
 
     // ---- leases
 
     void allowShortLeases() {
         sent.allowShortLeases();
+    }
+
+    /** Returns true if the next round asks for a lease. */
+    boolean asksForLease(long now) {
+        return sent.asksForLease(now);
     }
 
     /** Lets the next rounds ask for a lease. */
@@ -218,44 +229,29 @@ final class Heartbeats {
     /**
      * Answers a read after the next round, which starts after the read arrived.
      *
-     * @param mayWait true if the read is no reason to start that round early
+     * @param isConfirmed true if the read needs no round, because this node is known to have led when it arrived
      */
-    void read(long now, long token, long chosenUpTo, boolean mayWait, Effects<Message, Record, Value> out) {
-        if (reads.size() >= MAX_READS) {
-            out.note(new ConsensusNote.ReadRefused(token));
-            return;
-        }
-        reads.addLast(new PendingRead(token, chosenUpTo, round + 1, now));
-        if (!mayWait || isOnlyMember()) {
+    void read(long now, Event.ReadIndex question, boolean isConfirmed, Effects<Message, Record, Value> out) {
+        if (reads.add(now, question, isConfirmed, round + 1, out) || (!isConfirmed && isOnlyMember())) {
             awaitedRound = round + 1;
             hurry();
-            if (needsRound()) {
+            if (needsRound(now)) {
                 beat(now, out);
             }
         }
     }
 
-    /** Returns true if a client waits for a read that no running round can answer. */
-    boolean needsRound() {
-        return awaitedRound > round && confirmedRound == round;
+    /** Returns true if a client waits for a read that no running round can answer, and the next one may start. */
+    boolean needsRound(long now) {
+        return awaitedRound > round && (confirmedRound == round || now >= awaitedRoundAt());
     }
 
-    private void answerReads(Effects<Message, Record, Value> out) {
-        while (!reads.isEmpty() && reads.getFirst().round <= confirmedRound) {
-            PendingRead read = reads.removeFirst();
-            if (confirmedSentAt < read.askedAt) {
-                throw LogRule.READ_ROUND_AFTER.broken("read " + read.token + " arrived at " + read.askedAt
-                        + " and would use a heartbeat sent at " + confirmedSentAt);
-            }
-            out.note(new ConsensusNote.ReadReady(read.token, read.slot));
+    /** Returns the time at which a round for waiting reads starts although others are in flight. */
+    private long awaitedRoundAt() {
+        if (awaitedRound <= round || round - confirmedRound >= MAX_OPEN_ROUNDS) {
+            return Long.MAX_VALUE;
         }
-    }
-
-    void refuseReads(Effects<Message, Record, Value> out) {
-        for (PendingRead read : reads) {
-            out.note(new ConsensusNote.ReadRefused(read.token));
-        }
-        reads.clear();
+        return awaitedAt + Math.max(MIN_SPACING_NANOS, 2 * (confirmedAt - confirmedSentAt) / MAX_OPEN_ROUNDS);
     }
 
     // ---- the quorum

@@ -2,6 +2,7 @@ package synod.multipaxos;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Effects;
 import synod.kernel.Member;
@@ -27,6 +28,8 @@ final class Leader {
     private final Learner learner;
     private final VoteFilter filter;
     private final Peers peers;
+    private final LeaderVotes ownVotes;
+    private final LeaderReads reads;
     private final Heartbeats heartbeats;
     private final ProposalWindow window;
     private final ProposalSender sender;
@@ -84,7 +87,9 @@ final class Leader {
         this.ballot = ballot;
         this.peers = learner.peers();
         peers.reset(now, learner.chosenUpTo());
-        this.heartbeats = new Heartbeats(members, settings, acceptor, learner, ballot, now);
+        this.ownVotes = new LeaderVotes(members, settings, learner, filter, ballot);
+        this.reads = new LeaderReads(learner, ownVotes);
+        this.heartbeats = new Heartbeats(members, settings, acceptor, learner, reads, ballot, now);
         this.window = new ProposalWindow(learner.chosenUpTo() + 1);
         this.sender = new ProposalSender(members, settings, acceptor, learner, window, ballot);
         this.pace = new FollowerPace(
@@ -179,12 +184,16 @@ final class Leader {
         }
     }
 
-    /**
-     * Proposes a value. The caller has checked {@link #hasRoom}.
-     *
-     * @param mayBeEarly true if the early votes of all voters may choose it
-     */
-    void propose(long now, Value value, boolean mayBeEarly, Effects<Message, Record, Value> out) {
+    /** Proposes a command. The caller has checked {@link #hasRoom}. */
+    void propose(long now, Event.Propose event, Effects<Message, Record, Value> out) {
+        if (event.isOrdinary()) {
+            ownVotes.onOrdinary(window.next());
+        }
+        propose(now, new Value.Command(event.command()), event.mayBeEarly(), out);
+    }
+
+    /** @param mayBeEarly true if the early votes of all voters may choose the value */
+    private void propose(long now, Value value, boolean mayBeEarly, Effects<Message, Record, Value> out) {
         if (!isEstablished) {
             throw LogRule.ESTABLISHED_FIRST.broken("would propose before slot " + leadSlot + " is chosen");
         }
@@ -329,6 +338,11 @@ final class Leader {
         peers.of(from).onAccepted(now, accepted.lastSlot(), generation);
         window.vote(accepted.firstSlot(), accepted.lastSlot(), 1L << index);
         choose(now, out);
+        if (isOwn) {
+            ownVotes.onDurable(now, disk.durable(), heartbeats.asksForLease(now), out);
+        } else {
+            ownVotes.onAccepted(now);
+        }
         sender.onAccepted(now, from, accepted, out);
     }
 
@@ -475,7 +489,7 @@ final class Leader {
             heartbeats.onAck(now, peer, ack, out);
             pace.onAnswer(members.indexOf(from));
             reportCompletion(out);
-            if (heartbeats.needsRound()) {
+            if (heartbeats.needsRound(now)) {
                 heartbeats.beat(now, out);
             }
         }
@@ -544,6 +558,7 @@ final class Leader {
 
     /** Repeats all unanswered proposals, because messages may have been lost with the old connection. */
     void onLinkUp(long now, NodeId peer, Effects<Message, Record, Value> out) {
+        ownVotes.onLinkUp(peers.of(peer), out);
         heartbeats.beat(now, out);
         if (members.isVoter(peer)) {
             sender.onLinkUp(now, peer, out);
@@ -552,18 +567,26 @@ final class Leader {
 
     // ---- reading
 
-    void read(long now, Event.ReadIndex asked, Effects<Message, Record, Value> out) {
+    /** @param lineageId the {@link LogMatching#lineageId} of this node */
+    void read(long now, Event.ReadIndex asked, @Nullable Ballot lineageId, Effects<Message, Record, Value> out) {
         if (!isEstablished) {
             throw LogRule.ESTABLISHED_FIRST.broken("would answer a read before slot " + leadSlot + " is chosen");
         }
         if (asked.isLeaseEnough()) {
             heartbeats.onLeaseWanted(now);
         }
-        if (asked.isLeaseEnough() && isLeaseValid(now)) {
-            out.note(new ConsensusNote.ReadReady(asked.token(), learner.chosenUpTo()));
-        } else {
-            heartbeats.read(now, asked.token(), learner.chosenUpTo(), asked.mayWait(), out);
-        }
+        boolean isConfirmed = (asked.isLeaseEnough() && isLeaseValid(now)) || isConfirmedByAsker(asked, lineageId);
+        heartbeats.read(now, asked, isConfirmed, out);
+    }
+
+    private boolean isConfirmedByAsker(Event.ReadIndex asked, @Nullable Ballot lineageId) {
+        NodeId asker = asked.asker();
+        AskerVote vote = asked.vote();
+        return asker != null
+                && vote != null
+                && vote.ballot().equals(ballot)
+                && Objects.equals(vote.lineageId(), lineageId)
+                && filter.isQuorumWithSelf(asker, vote.generations());
     }
 
     // ---- handing over
@@ -606,6 +629,6 @@ final class Leader {
     void end(long now, Effects<Message, Record, Value> out) {
         peers.reset(now, learner.chosenUpTo());
         learner.holdBackAfter(Long.MAX_VALUE);
-        heartbeats.refuseReads(out);
+        reads.refuseAll(out);
     }
 }

@@ -103,6 +103,11 @@ final class Learner {
         return membership;
     }
 
+    /** Returns the last watermark of the latest known leader. */
+    long watermark() {
+        return watermark;
+    }
+
     /** Returns the slot of the newest snapshot on this node's disk. */
     long lastSnapshot() {
         return memory.lastSnapshot();
@@ -251,7 +256,7 @@ final class Learner {
         }
     }
 
-    /** Delivers the next slot. This node leads, has proposed it under {@code ballot}, and has counted a quorum. */
+    /** Delivers the next slot. This node has accepted it under {@code ballot}, and has counted a quorum of that ballot. */
     void onQuorum(Ballot ballot, long slot, Effects<Message, Record, Value> out) {
         if (slot != chosenUpTo + 1 || !log.ballotAt(slot).equals(ballot)) {
             throw LogRule.LEARNT_UNDER_BALLOT.broken("slot " + slot + " was accepted under " + log.ballotAt(slot)

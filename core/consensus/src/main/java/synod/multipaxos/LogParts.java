@@ -11,6 +11,7 @@ record LogParts(
         FailureDetector detector,
         VotingStatus votingStatus,
         PrepareHandler prepareHandler,
+        FollowerVotes followerVotes,
         Follower follower) {
     static LogParts of(PaxosSettings settings, Restored restored, ReplayedRecords restart, Hosting hosting, long now) {
         MembershipIndex members = restart.members();
@@ -38,8 +39,11 @@ record LogParts(
                 members, settings, random, identityStore, acceptor, learner, restored, hosting.founding());
         PrepareHandler prepareHandler =
                 new PrepareHandler(members, settings, disk, acceptor, learner, identityStore, votingStatus, detector);
-        Follower follower =
-                new Follower(members, settings, acceptor, learner, identityStore, votingStatus, prepareHandler);
+        long restoredUpTo = Math.max(restart.log().last(), hosting.leftOutUpTo());
+        FollowerVotes followerVotes =
+                new FollowerVotes(members, acceptor, learner, identityStore, votingStatus, restoredUpTo);
+        Follower follower = new Follower(
+                members, settings, acceptor, learner, identityStore, votingStatus, prepareHandler, followerVotes);
         return new LogParts(
                 settings,
                 members,
@@ -50,6 +54,7 @@ record LogParts(
                 detector,
                 votingStatus,
                 prepareHandler,
+                followerVotes,
                 follower);
     }
 }

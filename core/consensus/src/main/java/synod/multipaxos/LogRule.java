@@ -37,10 +37,10 @@ public enum LogRule implements Rule {
             "ML6",
             "A new leader proposes a no-op in each slot without a report that is below the highest reported slot.",
             "Paxos Made Simple 3"),
-    /** S3 for the leader. */
+    /** S3 for the leader, and for a follower that has the vote of the leader. */
     QUORUM_CHOOSES(
             "ML7",
-            "A leader treats a slot as chosen when an accept quorum has accepted it under the leader's ballot, or all voters have voted early.",
+            "A replica counts a slot as chosen when an accept quorum has accepted it under the leader's ballot, or all voters have voted early.",
             "Paxos Made Simple 2.3"),
     /** Safety rests on this common voter. */
     QUORUMS_MEET("ML8", "Every prepare quorum and every accept quorum have a common voter.", "Flexible Paxos 3"),
@@ -79,7 +79,7 @@ public enum LogRule implements Rule {
     /** An older answer does not show that the leader still led when the read arrived. */
     READ_ROUND_AFTER(
             "ML16",
-            "Without a lease, a read waits until a quorum answers a heartbeat that was sent after the read arrived.",
+            "Without a lease, a read waits until a quorum has confirmed the leader after the read arrived, by a heartbeat or with the question.",
             "Ongaro, Consensus: Bridging Theory and Practice, 6.4"),
     /** The next leader need not wait for the lease. */
     RELEASE_BEFORE_HANDOVER(

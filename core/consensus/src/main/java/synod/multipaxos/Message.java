@@ -109,7 +109,8 @@ public sealed interface Message {
     }
 
     /**
-     * Phase 2b for consecutive slots. The voter sends it after the values are durable.
+     * Phase 2b for consecutive slots. The voter sends it to the leader after the values are durable. The leader may send its own to
+     * the followers.
      *
      * @param generations the generations that the sender knows, its own among them
      */
@@ -174,10 +175,25 @@ public sealed interface Message {
      * @param diskId the sender's disk id if it has no vote, so that it can become a voter; otherwise 0
      * @param membershipSlot slot of the newest membership that the sender has on its disk, with all slots up to it; 0 for
      *     the first one
+     * @param deliveredAtMost no start of the sender has delivered a later slot so far; {@link #UNKNOWN} below feature level 7
      */
     record HeartbeatAck(
-            Ballot ballot, long round, long chosenUpTo, NodeNumbers generations, long diskId, long membershipSlot)
+            Ballot ballot,
+            long round,
+            long chosenUpTo,
+            NodeNumbers generations,
+            long diskId,
+            long membershipSlot,
+            long deliveredAtMost)
             implements Message {
+        public static final long UNKNOWN = Long.MAX_VALUE;
+
+        /** Creates the answer of a replica that does not count the votes of the leader. */
+        public HeartbeatAck(
+                Ballot ballot, long round, long chosenUpTo, NodeNumbers generations, long diskId, long membershipSlot) {
+            this(ballot, round, chosenUpTo, generations, diskId, membershipSlot, UNKNOWN);
+        }
+
         /** Creates the answer of a voter of the first membership. */
         public HeartbeatAck(Ballot ballot, long round, long chosenUpTo, NodeNumbers generations) {
             this(ballot, round, chosenUpTo, generations, 0, 0);

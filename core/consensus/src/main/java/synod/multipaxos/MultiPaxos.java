@@ -30,6 +30,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
     private final VotingStatus votingStatus;
     private final PrepareHandler prepareHandler;
     private final Follower follower;
+    private final FollowerVotes followerVotes;
     private final TickRandom random;
     private final EarlyVotes earlyVotes;
     private final Peers peers;
@@ -59,6 +60,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
         this.votingStatus = parts.votingStatus();
         this.prepareHandler = parts.prepareHandler();
         this.follower = parts.follower();
+        this.followerVotes = parts.followerVotes();
         this.self = members.self();
         this.random = restart.random();
         this.earlyVotes = acceptor.earlyVotes();
@@ -162,6 +164,15 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
         return leader != null && leader.hasRoom() && !disk.isAtLeast(DiskPressure.BEHIND);
     }
 
+    /** Returns the vote for a question that goes to the leader now; null if the leader could not use it. */
+    public @Nullable AskerVote askerVote() {
+        Ballot ballot = detector.ballot();
+        boolean follows = roles.leader() == null && !acceptor.promised().isAbove(ballot) && !isReplaying();
+        return follows && followerVotes.isQuorumWith(ballot)
+                ? new AskerVote(ballot, identityStore.generations(), matching.lineageId())
+                : null;
+    }
+
     /** Returns the contact with the leader or with a quorum, at this time. */
     public Liveness liveness(long now) {
         return roles.liveness(now);
@@ -261,6 +272,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
             }
             case LOG_MATCHING -> matching.allow();
             case EARLY_VOTES -> earlyVotes.allow();
+            case COUNTING -> followerVotes.allow();
         }
     }
 
@@ -354,16 +366,16 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
         if (leader == null || !leader.hasRoom()) {
             out.note(new ConsensusNote.ProposalDropped(event.command()));
         } else {
-            leader.propose(now, new Value.Command(event.command()), event.mayBeEarly(), out);
+            leader.propose(now, event, out);
         }
     }
 
     private void onReadIndex(long now, Event.ReadIndex event, Effects<Message, Record, Value> out) {
         Leader leader = roles.leader();
         if (leader == null || !leader.isEstablished()) {
-            out.note(new ConsensusNote.ReadRefused(event.token()));
+            out.note(new ConsensusNote.ReadRefused(event.token(), event.asker()));
         } else {
-            leader.read(now, event, out);
+            leader.read(now, event, matching.lineageId(), out);
         }
     }
 
@@ -471,7 +483,11 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
 
     private void onAccepted(long now, NodeId from, Message.Accepted message, Effects<Message, Record, Value> out) {
         Leader leader = roles.leader();
-        if (leader == null || !leader.ballot().equals(message.ballot())) {
+        boolean isOfPair =
+                from.equals(self) != (from.value() == message.ballot().node());
+        if (leader == null && isOfPair) {
+            followerVotes.onVote(from, message);
+        } else if (leader == null || !leader.ballot().equals(message.ballot())) {
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
         } else if (!members.isVoter(from)) {
             out.note(Ignored.of(IgnoreReason.NOT_A_VOTER));

@@ -12,7 +12,9 @@ public sealed interface Notice {
         /** This replica may begin a {@link Lineage}. Any two prepare quorums must intersect. */
         LOG_MATCHING,
         /** This replica may vote before its disk has a value. */
-        EARLY_VOTES
+        EARLY_VOTES,
+        /** This replica may count the votes of its leader, and give an {@link AskerVote}. */
+        COUNTING
     }
 
     /** The disk of this replica is an earlier state of itself. Its vote ends at once, and its roles in the next step. */

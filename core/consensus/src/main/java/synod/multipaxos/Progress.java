@@ -54,6 +54,8 @@ final class Progress {
     private long round;
 
     private long roundSentAt;
+    private long deliveredAtMost;
+    private long lastRoundTripNanos;
     private long answeredAt = NEVER;
     private long diskId;
     private long membershipSlot;
@@ -286,9 +288,11 @@ final class Progress {
     }
 
     /** Notes that a voter has granted the lease of a later round than before. */
-    void onRound(long now, long answered, long sentAt) {
-        round = answered;
+    void onRound(long now, Message.HeartbeatAck ack, long sentAt) {
+        round = ack.round();
         roundSentAt = sentAt;
+        deliveredAtMost = ack.deliveredAtMost();
+        lastRoundTripNanos = now - sentAt;
         roundTrips.add(now, now - sentAt);
     }
 
@@ -325,6 +329,16 @@ final class Progress {
     /** Returns the longest recent time from a heartbeat to the answer of a voter; 0 before its first answer. */
     long roundTripNanos() {
         return roundTrips.nanos();
+    }
+
+    /** Returns the time from the heartbeat of {@link #round} to its answer. */
+    long lastRoundTripNanos() {
+        return lastRoundTripNanos;
+    }
+
+    /** Returns the {@link Message.HeartbeatAck#deliveredAtMost} of {@link #round}. */
+    long deliveredAtMost() {
+        return deliveredAtMost;
     }
 
     long membershipSlot() {

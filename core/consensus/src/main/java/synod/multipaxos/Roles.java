@@ -23,6 +23,7 @@ final class Roles {
     private final VotingStatus votingStatus;
     private final PrepareHandler prepareHandler;
     private final Follower follower;
+    private final FollowerVotes followerVotes;
     private final LogMatching matching;
     private final PreVoting preVoting;
     private final ForgottenSlots forgotten;
@@ -47,6 +48,7 @@ final class Roles {
         this.votingStatus = parts.votingStatus();
         this.prepareHandler = parts.prepareHandler();
         this.follower = parts.follower();
+        this.followerVotes = parts.followerVotes();
         this.self = members.self();
         this.matching = matching;
         this.preVoting = new PreVoting(members, settings, acceptor, learner, detector);
@@ -117,6 +119,7 @@ final class Roles {
 
     /** Ends the roles that have counted votes under the earlier lineage. The first, empty lineage changes no history, so a leader stays. */
     void onNewLineage(long now, @Nullable Ballot before, Ballot after, Effects<Message, Record, Value> out) {
+        followerVotes.onNewLineage();
         if (before != null || !after.equals(Ballot.ZERO)) {
             stepDown(now, StepDownReason.PREEMPTED, out);
         }
@@ -138,8 +141,9 @@ final class Roles {
 
     /** Does the work that any event may have made possible. */
     void afterEvent(long now, Effects<Message, Record, Value> out) {
-        detector.onLog(now, acceptor.log().lastLive(), learner.chosenUpTo());
+        detector.onLog(now, acceptor.log().lastLive(), followerVotes.confirmedUpTo());
         useNewestMembership(now, out);
+        followerVotes.count(out);
         votingStatus.storeMembership(out);
         if (votingStatus.oldCopy().isOld()) {
             votingStatus.reviewOldCopy(matching.lineage(), isLeaderWorking(now), out);

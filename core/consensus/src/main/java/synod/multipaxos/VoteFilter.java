@@ -34,6 +34,14 @@ final class VoteFilter {
         return known.isEmpty() || generation >= known.of(voter);
     }
 
+    /** Returns true if the vote of another voter and that of this node may be counted together, and are an accept quorum. */
+    boolean isQuorumWithSelf(NodeId voter, NodeNumbers theirs) {
+        NodeId self = members.self();
+        return members.quorums().isAcceptQuorum(members.bit(self) | members.bit(voter))
+                && isCurrent(voter, theirs)
+                && theirs.of(self) <= known.of(self);
+    }
+
     /** Adds the generations that a voter knows. Returns the voters whose earlier votes no longer count. */
     long raise(NodeNumbers theirs) {
         if (theirs.isEmpty()) {

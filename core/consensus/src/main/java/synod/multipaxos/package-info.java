@@ -20,7 +20,7 @@
  *       leader too. {@code Candidate} collects promises, and {@code ValueSelection} selects the values to propose
  *       again.
  *   <li>{@code Leader} proposes values and counts votes. {@code ProposalWindow} has its open slots, and {@code
- *       Heartbeats} provides its lease and the linearizable reads.
+ *       Heartbeats} provides its lease and confirms the {@code LeaderReads}.
  *   <li>{@code VotingStatus} knows whether this replica may vote. {@code Bootstrap} forms a new ensemble, {@code
  *       Recovery} restores lost promises, and {@code VoteFilter} ignores votes from before a loss.
  * </ul>
@@ -35,6 +35,9 @@
  * identity of the replica. A replica writes a promise or an accepted value before it answers: {@code send} waits for
  * the disk. It also writes the watermark from time to time, but no message waits for that. Everything else is in memory
  * only. A lease is in memory too, so a restarted replica promises nothing for the duration of a lease.
+ *
+ * <p><b>One round trip.</b> If the host allows it, a follower that is a quorum with the leader counts their two votes itself ({@code
+ * LeaderVotes}, {@code FollowerVotes}), and its question for a read confirms the leader ({@link synod.multipaxos.AskerVote}).
  *
  * <p><b>Early votes.</b> If the host allows it, a command is also chosen when the kernels of all voters have it. {@code EarlyVotes} has the
  * rules of a voter, and {@code Candidate} those of the next election.

@@ -128,7 +128,7 @@ final class EarlyVotesTest {
     void aLeaderNeedsAllKernelsAndACommandThatAllowsThem() {
         TestReplica leader = started(BOOT);
         Ballot ballot = leader.establish();
-        leader.step(new Event.Propose(command("plain").bytes(), true));
+        leader.step(new Event.Propose(command("plain").bytes(), true, false));
         leader.propose("waits");
         Message vote = new Message.Written(new Message.Accepted(ballot, 2, 3, NodeNumbers.NONE));
         leader.receive(1, vote);
@@ -158,8 +158,8 @@ final class EarlyVotesTest {
         leader.receive(2, new Message.HeartbeatAck(ballot, 1, 1, NodeNumbers.NONE));
         leader.receive(3, new Message.HeartbeatAck(ballot, 1, 1, NodeNumbers.NONE));
         assertThat(announces(leader)).isFalse();
-        leader.step(new Event.Propose(command("a").bytes(), true));
-        leader.step(new Event.Propose(command("b").bytes(), true));
+        leader.step(new Event.Propose(command("a").bytes(), true, false));
+        leader.step(new Event.Propose(command("b").bytes(), true, false));
         assertThat(announces(leader)).isTrue();
         return leader;
     }

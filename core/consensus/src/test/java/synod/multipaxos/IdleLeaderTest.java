@@ -62,11 +62,11 @@ final class IdleLeaderTest {
         assertThat(replica.notes()).isEmpty();
         assertThat(last.leaseNanos()).isEqualTo(75 * MILLISECOND);
         answer();
-        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(1, 1));
+        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(1, 1, null));
 
         assertThat(messages(Message.Heartbeat.class, replica.step(new Event.ReadIndex(2, true))))
                 .isEmpty();
-        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(2, 1));
+        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(2, 1, null));
         assertThat(beat()).isEqualTo(50);
     }
 
@@ -83,22 +83,23 @@ final class IdleLeaderTest {
     @Test
     void aRoutineQuestionWaitsForARegularRoundThatBeginsAfterIt() {
         beat();
-        assertThat(replica.step(new Event.ReadIndex(1, false, true))).isEmpty();
+        assertThat(replica.step(new Event.ReadIndex(1, false, true, null, null)))
+                .isEmpty();
         assertThat(answer()).isEmpty();
         assertThat(beat()).isEqualTo(100);
         answer();
-        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(1, 1));
+        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(1, 1, null));
     }
 
     @Test
     void aWaitingClientStartsTheRoundForBoth() {
-        replica.step(new Event.ReadIndex(1, false, true));
+        replica.step(new Event.ReadIndex(1, false, true, null, null));
         last = messages(Message.Heartbeat.class, replica.step(new Event.ReadIndex(2, false)))
                 .get(0);
         assertThat(last.leaseNanos()).isEqualTo(Message.Heartbeat.NO_LEASE);
         answer();
         assertThat(replica.notes())
-                .containsExactly(new ConsensusNote.ReadReady(1, 1), new ConsensusNote.ReadReady(2, 1));
+                .containsExactly(new ConsensusNote.ReadReady(1, 1, null), new ConsensusNote.ReadReady(2, 1, null));
     }
 
     @Test

@@ -177,7 +177,8 @@ class MultiPaxosRulesTest {
         replica.step(new Event.ReadIndex(9, true));
         assertThat(replica.notes())
                 .containsExactly(
-                        new ConsensusNote.ProposalDropped(command("early").bytes()), new ConsensusNote.ReadRefused(9));
+                        new ConsensusNote.ProposalDropped(command("early").bytes()),
+                        new ConsensusNote.ReadRefused(9, null));
         replica.acceptedBy(1, ballot, 1, 1);
         replica.acceptedBy(3, ballot, 1, 1);
         assertThat(replica.notes()).contains(new ConsensusNote.Elected(ballot, 1));
@@ -240,7 +241,7 @@ class MultiPaxosRulesTest {
         assertThat(replica.core.liveness(sent + usable - 1).isLeaseValid()).isTrue();
         assertThat(replica.core.liveness(sent + usable).isLeaseValid()).isFalse();
         replica.step(new Event.ReadIndex(3, true));
-        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(3, 1));
+        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(3, 1, null));
     }
 
     @Test
@@ -286,14 +287,13 @@ class MultiPaxosRulesTest {
         Ballot ballot = replica.establish();
         replica.now += replica.settings.heartbeatNanos();
         long before = messages(Message.Heartbeat.class, replica.tick()).get(0).round();
-        assertThat(replica.step(new Event.ReadIndex(4, true))).isEmpty();
-        List<Object> effects = replica.receive(2, new Message.HeartbeatAck(ballot, before, 1, NONE));
-        assertThat(replica.notes()).isEmpty();
+        List<Object> effects = replica.step(new Event.ReadIndex(4, true));
         assertThat(messages(Message.Heartbeat.class, effects)).hasSize(2).allMatch(beat -> beat.round() == before + 1);
+        replica.receive(2, new Message.HeartbeatAck(ballot, before, 1, NONE));
         replica.receive(3, new Message.HeartbeatAck(ballot, before, 1, NONE));
         assertThat(replica.notes()).isEmpty();
         replica.receive(3, new Message.HeartbeatAck(ballot, before + 1, 1, NONE));
-        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(4, 1));
+        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(4, 1, null));
     }
 
     /** Such a read asks a quorum even if the leader has a valid lease. */
@@ -306,12 +306,12 @@ class MultiPaxosRulesTest {
         replica.receive(2, new Message.HeartbeatAck(ballot, before, 1, NONE));
         assertThat(replica.core.liveness(replica.now).isLeaseValid()).isTrue();
         replica.step(new Event.ReadIndex(4, true));
-        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(4, 1));
+        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(4, 1, null));
         assertThat(messages(Message.Heartbeat.class, replica.step(new Event.ReadIndex(5, false))))
                 .hasSize(2);
         assertThat(replica.notes()).isEmpty();
         replica.receive(3, new Message.HeartbeatAck(ballot, before + 1, 1, NONE));
-        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(5, 1));
+        assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(5, 1, null));
     }
 
     @Test

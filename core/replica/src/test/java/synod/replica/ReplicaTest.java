@@ -136,6 +136,8 @@ final class ReplicaTest {
     void theLeaderAloneTellsWhatIsLeftToSessions() {
         Ensemble ensemble = three();
         TestClient client = TestClient.connect(ensemble, ensemble.follower(), TIMEOUT);
+        // The follower has learnt the session before the leader.
+        client.sync();
         List<Long> left = new ArrayList<>();
         assertThat(ensemble.follower().replica().figures().eachDeadline((id, nanos) -> left.add(id)))
                 .isFalse();

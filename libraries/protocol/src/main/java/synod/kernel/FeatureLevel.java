@@ -63,6 +63,7 @@ public final class FeatureLevel {
      * An ACL can mark a subtree whose znodes inherit their ACLs. A limit can name a certificate by a URI.
      * Servers exchange their leader priorities.
      * A server marks a silent session before it ends it, so that a reconnect can get its answer before its attachment.
+     * A follower counts the votes of its leader, and confirms the leader for its own reads.
      */
     public static final int SEVENTH = 7;
 

@@ -41,6 +41,7 @@ final class QuorumProbe extends Probe {
     private final Remains remains;
     private final long patienceMillis;
     private final SortedMap<NodeId, Message.IdentityReply> answers = new TreeMap<>();
+    private Message.@Nullable Accepted leadersVote;
     private String objection = "the other voters have no leader that reaches this server";
 
     QuorumProbe(DataDirectory data, DataProblem problem, Remains remains) {
@@ -93,9 +94,15 @@ final class QuorumProbe extends Probe {
         Message content = message instanceof PeerMessage.Paxos paxos ? paxos.message() : null;
         if (content instanceof Message.IdentityReply reply) {
             answers.put(from, reply);
+        } else if (content instanceof Message.Accepted vote) {
+            leadersVote = vote;
         } else if (content instanceof Message.Heartbeat heartbeat) {
+            // This server can have learnt a slot from the leader's vote, before the leader.
+            long voted =
+                    leadersVote != null && leadersVote.ballot().equals(heartbeat.ballot()) ? leadersVote.lastSlot() : 0;
+            long lastSlot = Math.max(heartbeat.chosenUpTo(), voted);
             Message.IdentityReply leader = answers.get(from);
-            String against = leader == null ? objection : judge(leader, heartbeat.chosenUpTo(), isOutrankedBy(from));
+            String against = leader == null ? objection : judge(leader, lastSlot, isOutrankedBy(from));
             if (against == null) {
                 StartStep.Cause cause = isOutrankedBy(from) ? StartStep.Cause.OUTRANKED : StartStep.Cause.INCOMPLETE;
                 end(new StartStep.Quarantine(cause, problem.cause(), problem.advice()));

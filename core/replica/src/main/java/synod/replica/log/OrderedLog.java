@@ -5,6 +5,7 @@ import synod.kernel.Bytes;
 import synod.kernel.Health;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.AskerVote;
 import synod.multipaxos.ChangeMode;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
 import synod.multipaxos.LogMemory;
@@ -18,8 +19,17 @@ public interface OrderedLog {
     /** Appends a command. Only for a leader with {@link #hasRoom}. */
     void propose(long now, Bytes command);
 
-    /** Asks up to which slot a state must be applied to contain everything chosen before now. Only for a leader. */
-    void readIndex(long token, Confirmation confirmation);
+    /**
+     * Asks up to which slot a state must be applied to contain everything chosen before now. Only for a leader.
+     *
+     * @param asker the server that needs the answer; null for this one
+     * @param vote the {@link #askerVote} of that server
+     */
+    void readIndex(long token, Confirmation confirmation, @Nullable NodeId asker, @Nullable AskerVote vote);
+
+    /** Returns this server's part of the quorum for a question that goes to the leader now, if the leader can use it. */
+    @Nullable
+    AskerVote askerVote();
 
     /**
      * Gives leadership to another server, if this server leads.

@@ -60,7 +60,12 @@ public final class ReadBarrier {
 
     /** Returns true if the state contains everything that was chosen before the barrier. */
     public boolean isPassed() {
-        return slot != UNKNOWN && appliedSlot.getAsLong() >= slot;
+        return isConfirmed() && appliedSlot.getAsLong() >= slot;
+    }
+
+    /** Returns true if the leader has answered. */
+    boolean isConfirmed() {
+        return slot != UNKNOWN;
     }
 
     /** Adds a waiter of a service. */

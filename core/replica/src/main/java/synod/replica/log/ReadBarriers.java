@@ -3,13 +3,13 @@ package synod.replica.log;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.LongMap;
 import synod.kernel.NodeId;
+import synod.multipaxos.AskerVote;
 import synod.replica.wire.peer.PeerMessage;
 
 /**
@@ -26,11 +26,15 @@ public final class ReadBarriers {
         boolean renew(long session, long attachment);
     }
 
-    private record Remote(NodeId peer, long token, Confirmation confirmation) {}
+    private record Remote(
+            NodeId peer,
+            long token,
+            Confirmation confirmation,
+            @Nullable AskerVote vote) {}
 
     private static final long[] NO_SESSIONS = {};
 
-    /** The maximum number of open questions from other servers. Further ones are refused and asked again later. */
+    /** The maximum number of questions from other servers in one batch of inputs. Further ones are refused and asked again later. */
     private static final int MAX_REMOTES = 10_000;
 
     private static final long REFUSED = -1;
@@ -41,13 +45,16 @@ public final class ReadBarriers {
     private final LongSupplier appliedSlot;
     private final List<ReadBarrier> unconfirmed = new ArrayList<>();
     /** Questions of other servers that arrived in this batch of inputs. */
-    private final List<Long> arrived = new ArrayList<>();
+    private final List<Remote> arrived = new ArrayList<>();
 
     private final ArrayDeque<ReadBarrier> confirmed = new ArrayDeque<>();
     private final LongMap<LongConsumer> asked = new LongMap<>();
-    private final LongMap<Remote> remotes = new LongMap<>();
-    private final List<ReadBarrier> openRenewals = new ArrayList<>();
+
+    /** The barriers of this batch of inputs besides {@link #open}. */
+    private final List<ReadBarrier> special = new ArrayList<>();
+
     private @Nullable ReadBarrier open;
+    private @Nullable ReadBarrier openConfirmation;
     private SessionTimers timers = (session, attachment) -> false;
     private long lastToken;
 
@@ -70,13 +77,25 @@ public final class ReadBarriers {
         return barrier;
     }
 
+    /** Returns the barrier of this batch of inputs for {@link CommandLog#awaitConfirmation}. Any state passes it. */
+    public ReadBarrier openConfirmation() {
+        ReadBarrier barrier = openConfirmation;
+        if (barrier == null) {
+            barrier = new ReadBarrier(() -> Long.MAX_VALUE);
+            barrier.needsQuorum = true;
+            openConfirmation = barrier;
+            special.add(barrier);
+        }
+        return barrier;
+    }
+
     /** Returns a barrier of its own for {@link CommandLog#awaitRenewal}. */
     public ReadBarrier openRenewal(long session, long attachment, BooleanSupplier isWanted) {
         ReadBarrier barrier = new ReadBarrier(appliedSlot);
         barrier.renewedSession = session;
         barrier.renewedAttachment = attachment;
         barrier.isWanted = isWanted;
-        openRenewals.add(barrier);
+        special.add(barrier);
         return barrier;
     }
 
@@ -92,12 +111,13 @@ public final class ReadBarriers {
             open = null;
             askFirst(barrier, now);
         }
-        for (ReadBarrier renewal : openRenewals) {
-            askFirst(renewal, now);
+        for (ReadBarrier other : special) {
+            askFirst(other, now);
         }
-        openRenewals.clear();
-        for (long token : arrived) {
-            log.readIndex(token, Objects.requireNonNull(remotes.find(token)).confirmation);
+        special.clear();
+        openConfirmation = null;
+        for (Remote remote : arrived) {
+            log.readIndex(remote.token, remote.confirmation, remote.peer, remote.vote);
         }
         arrived.clear();
     }
@@ -124,6 +144,10 @@ public final class ReadBarriers {
         forgetUnwanted();
         for (ReadBarrier barrier : unconfirmed) {
             ask(barrier, now);
+        }
+        if (!confirmed.isEmpty()) {
+            // The log of a new leader can end below the slots that its predecessor has named.
+            open().needsQuorum = true;
         }
     }
 
@@ -153,7 +177,7 @@ public final class ReadBarriers {
         } else if (!log.isLeading()) {
             toLeader(new PeerMessage.Renewal(barrier.token, barrier.renewedSession, barrier.renewedAttachment));
         } else if (timers.renew(barrier.renewedSession, barrier.renewedAttachment)) {
-            log.readIndex(barrier.token, Confirmation.QUORUM);
+            log.readIndex(barrier.token, Confirmation.QUORUM, null, null);
         }
     }
 
@@ -167,17 +191,20 @@ public final class ReadBarriers {
     public long askOnce(long[] sessions, boolean mayWait, LongConsumer answer) {
         long token = ++lastToken;
         asked.put(token, slot -> {
-            lowerOpening(token, slot);
+            lowerEarlier(token, slot);
             answer.accept(slot);
         });
         ask(token, mayWait ? Confirmation.NEXT_ROUND : Confirmation.QUORUM, sessions);
         return token;
     }
 
-    /** A disk rollback can shorten the log. An idle ensemble would then never reach the slot that a start waits for. */
-    private void lowerOpening(long token, long slot) {
+    /**
+     * The answer of a quorum is also new enough for all earlier questions. It is lower than theirs if a slot was not chosen, or after a
+     * disk rollback. An idle ensemble would then never reach the slot that they wait for.
+     */
+    private void lowerEarlier(long token, long slot) {
         for (ReadBarrier barrier : confirmed) {
-            if (barrier.opensService && barrier.token < token && slot >= 0) {
+            if (barrier.token < token && slot >= 0) {
                 barrier.lowerTo(slot);
             }
         }
@@ -190,12 +217,16 @@ public final class ReadBarriers {
 
     private void ask(long token, Confirmation confirmation, long[] sessions) {
         if (log.isLeading()) {
-            log.readIndex(token, confirmation);
-        } else if (confirmation == Confirmation.LEASE) {
+            log.readIndex(token, confirmation, null, null);
+            return;
+        }
+        // A routine report gets its answer with the next heartbeat, which wakes this server anyway.
+        boolean mayWait = confirmation == Confirmation.NEXT_ROUND;
+        AskerVote vote = mayWait ? null : log.askerVote();
+        if (confirmation == Confirmation.LEASE && vote == null) {
             toLeader(new PeerMessage.Barrier(token));
         } else {
-            toLeader(new PeerMessage.QuorumBarrier(
-                    token, new PeerMessage.Touches(sessions), confirmation == Confirmation.NEXT_ROUND));
+            toLeader(new PeerMessage.QuorumBarrier(token, new PeerMessage.Touches(sessions), mayWait, vote));
         }
     }
 
@@ -207,13 +238,12 @@ public final class ReadBarriers {
     }
 
     /** Another server asks this one. */
-    public void onAsked(NodeId peer, long token, Confirmation confirmation) {
-        if (!log.isLeading() || remotes.size() >= MAX_REMOTES) {
+    public void onAsked(NodeId peer, long token, Confirmation confirmation, @Nullable AskerVote vote) {
+        if (!log.isLeading() || arrived.size() >= MAX_REMOTES) {
             ports.send(peer, new PeerMessage.BarrierReply(token, REFUSED));
             return;
         }
-        remotes.put(++lastToken, new Remote(peer, token, confirmation));
-        arrived.add(lastToken);
+        arrived.add(new Remote(peer, token, confirmation, vote));
     }
 
     /** The leader has answered. A barrier that was refused is asked about again later. */
@@ -225,18 +255,24 @@ public final class ReadBarriers {
     }
 
     /** This server's own log has answered; {@code slot} is -1 if it cannot. */
-    public void onReadIndex(long token, long slot) {
-        Remote remote = remotes.remove(token);
-        if (remote != null) {
-            ports.send(remote.peer, new PeerMessage.BarrierReply(remote.token, slot));
-            return;
+    public void onReadIndex(@Nullable NodeId asker, long token, long slot) {
+        if (asker != null) {
+            ports.send(asker, new PeerMessage.BarrierReply(token, slot));
+        } else {
+            onAnswered(token, slot);
         }
-        onAnswered(token, slot);
     }
 
     private void confirm(ReadBarrier barrier, long slot) {
-        if (slot >= 0) {
-            forget(barrier.token);
+        if (slot < 0) {
+            return;
+        }
+        if (barrier.needsQuorum) {
+            lowerEarlier(barrier.token, slot);
+        }
+        if (barrier.isConfirmed()) {
+            barrier.lowerTo(slot);
+        } else {
             barrier.confirm(slot);
             unconfirmed.remove(barrier);
             confirmed.addLast(barrier);
@@ -251,6 +287,7 @@ public final class ReadBarriers {
                 confirmed.addLast(barrier);
                 continue;
             }
+            forget(barrier.token);
             if (barrier.opensService) {
                 opensService.run();
             }

@@ -122,10 +122,10 @@ final class LogDelivery {
     }
 
     /** Answers {@link OrderedLog#readIndex}; {@code slot} is -1 if the log cannot answer. */
-    void onReadIndex(long token, long slot) {
+    void onReadIndex(@Nullable NodeId asker, long token, long slot) {
         // After the end of the log, ZAB may have newer writes, also while the lease is valid.
         if (applier.end() == null) {
-            barriers.onReadIndex(token, slot);
+            barriers.onReadIndex(asker, token, slot);
         }
     }
 

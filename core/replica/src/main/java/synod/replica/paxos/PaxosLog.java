@@ -12,6 +12,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.kernel.Outbox;
+import synod.multipaxos.AskerVote;
 import synod.multipaxos.ChangeMode;
 import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.ConsensusNote;
@@ -269,10 +270,14 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
-    public void readIndex(long token, Confirmation confirmation) {
-        boolean needsQuorum = confirmation != Confirmation.LEASE;
-        events.addLast(
-                new Event.ReadIndex(token, isLeaseEnough && !needsQuorum, confirmation == Confirmation.NEXT_ROUND));
+    public void readIndex(long token, Confirmation confirmation, @Nullable NodeId asker, @Nullable AskerVote vote) {
+        boolean usesLease = isLeaseEnough && confirmation == Confirmation.LEASE;
+        events.addLast(new Event.ReadIndex(token, usesLease, confirmation == Confirmation.NEXT_ROUND, asker, vote));
+    }
+
+    @Override
+    public @Nullable AskerVote askerVote() {
+        return core.askerVote();
     }
 
     @Override
@@ -418,7 +423,7 @@ public final class PaxosLog implements OrderedLog {
 
     private void report(ConsensusNote note) {
         switch (note) {
-            case ConsensusNote.ReadReady ready -> delivery().onReadIndex(ready.token(), ready.slot());
+            case ConsensusNote.ReadReady ready -> delivery().onReadIndex(ready.asker(), ready.token(), ready.slot());
             case ConsensusNote.Elected _ -> delivery().onLeading(true);
             case ConsensusNote.SteppedDown stepped -> {
                 if (stepped.reason() == ConsensusNote.StepDownReason.TRANSFERRED) {
@@ -427,7 +432,7 @@ public final class PaxosLog implements OrderedLog {
                 delivery().onLeading(false);
             }
             case ConsensusNote.LeaderChanged changed -> delivery().onLeader(changed.leader());
-            case ConsensusNote.ReadRefused refused -> delivery().onReadIndex(refused.token(), -1);
+            case ConsensusNote.ReadRefused refused -> delivery().onReadIndex(refused.asker(), refused.token(), -1);
             case ConsensusNote.SeedRejected _ -> delivery().onWrongState();
             case ConsensusNote.NeedsSnapshot need -> delivery().onSnapshotNeeded(need.from());
             case ConsensusNote.ProposalDropped _ -> delivery().onProposalsDropped();

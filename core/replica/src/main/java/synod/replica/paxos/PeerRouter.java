@@ -1,8 +1,10 @@
 package synod.replica.paxos;
 
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
+import synod.multipaxos.AskerVote;
 import synod.multipaxos.Event;
 import synod.multipaxos.LogMatching;
 import synod.multipaxos.Notice;
@@ -80,7 +82,7 @@ final class PeerRouter {
         switch (message) {
             case PeerMessage.Paxos paxos -> log.onMessage(now, from, paxos);
             case PeerMessage.Submit submit -> batches.onSubmit(from, submit.requestBatch());
-            case PeerMessage.Barrier barrier -> onBarrier(from, barrier.token(), Confirmation.LEASE);
+            case PeerMessage.Barrier barrier -> onBarrier(from, barrier.token(), Confirmation.LEASE, null);
             case PeerMessage.QuorumBarrier barrier -> onQuorumBarrier(from, barrier);
             case PeerMessage.Renewal renewal -> onRenewal(from, renewal);
             case PeerMessage.BarrierReply reply -> barriers.onAnswered(reply.token(), reply.slot());
@@ -165,18 +167,19 @@ final class PeerRouter {
     private void onQuorumBarrier(NodeId from, PeerMessage.QuorumBarrier barrier) {
         handover.onTouched(barrier.touches().sessions());
         front.clients().onTouched(barrier.touches().sessions());
-        onBarrier(from, barrier.token(), barrier.mayWait() ? Confirmation.NEXT_ROUND : Confirmation.QUORUM);
+        Confirmation confirmation = barrier.mayWait() ? Confirmation.NEXT_ROUND : Confirmation.QUORUM;
+        onBarrier(from, barrier.token(), confirmation, barrier.vote());
     }
 
     private void onRenewal(NodeId from, PeerMessage.Renewal renewal) {
         if (front.clients().renewUnlessEnding(renewal.session(), renewal.attachment())) {
-            onBarrier(from, renewal.token(), Confirmation.QUORUM);
+            onBarrier(from, renewal.token(), Confirmation.QUORUM, null);
         }
     }
 
-    private void onBarrier(NodeId from, long token, Confirmation confirmation) {
+    private void onBarrier(NodeId from, long token, Confirmation confirmation, @Nullable AskerVote vote) {
         if (!isOvertaken) {
-            barriers.onAsked(from, token, confirmation);
+            barriers.onAsked(from, token, confirmation, vote);
         }
     }
 

@@ -96,6 +96,9 @@ final class Proposer {
         checkedAt = now;
         switcher.endOfBatch(now, inFlight.isEmpty());
         log.holdCommands(now, isHeld);
+        if (applier.featureLevel() >= FeatureLevel.SEVENTH) {
+            log.inform(Notice.Allowed.COUNTING);
+        }
         if (applier.featureLevel() >= FeatureLevel.SIXTH) {
             log.inform(Notice.Allowed.SHORT_LEASES);
         }
@@ -127,7 +130,7 @@ final class Proposer {
         if (level != FeatureLevel.NONE && log.hasRoom()) {
             levels.onProposed();
             early.onOtherCommand();
-            propose(now, LogApplier.raise(level));
+            propose(now, LogApplier.raise(level), false);
         }
         ProposalQueue queue = batches.proposals();
         while (levels.isServed(applier.featureLevel())
@@ -135,13 +138,13 @@ final class Proposer {
                 && !queue.isEmpty()
                 && now >= inFlight.opensAt()
                 && log.hasRoom()) {
-            propose(now, queue.nextCommand(wallMillis, early::onBatch));
+            propose(now, queue.nextCommand(wallMillis, early::onBatch), applier.featureLevel() >= FeatureLevel.SEVENTH);
         }
     }
 
-    private void propose(long now, Bytes command) {
+    private void propose(long now, Bytes command, boolean isOrdinary) {
         inFlight.onProposed(now, command.length());
-        log.step(now, new Event.Propose(command, early.onProposed(applier.featureLevel())));
+        log.step(now, new Event.Propose(command, early.onProposed(applier.featureLevel()), isOrdinary));
         afterEach.accept(now);
     }
 }

@@ -9,6 +9,7 @@ import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.AskerVote;
 import synod.multipaxos.ChangeMode;
 import synod.multipaxos.Event;
 import synod.multipaxos.PaxosSettings;
@@ -18,6 +19,7 @@ import synod.multipaxos.PaxosSettings;
  * must agree.
  */
 public final class LogSimulation {
+    private static final long QUESTION_DELAY_NANOS = 100_000_000L;
     private static final long SECOND = 1_000_000_000L;
     private static final long MILLISECOND = 1_000_000L;
 
@@ -128,11 +130,25 @@ public final class LogSimulation {
             asked.input(() -> asked.step(new Event.ChangeMembership(drawMembership(), settings.changeMode())));
         } else if (kind < 2) {
             asked.input(() -> asked.step(new Event.Transfer(null)));
+        } else if (kind < 100) {
+            node.input(() -> askLeader(node));
         } else if (kind < 300) {
             boolean trustsClocks = addOperation.nextInt(4) > 0;
             asked.input(() -> asked.step(new Event.ReadIndex(reads.ask(), trustsClocks)));
         } else {
-            asked.input(() -> asked.step(new Event.Propose(Bytes.wrap(command))));
+            boolean isOrdinary = kind < 950;
+            asked.input(() -> asked.step(new Event.Propose(Bytes.wrap(command), false, isOrdinary)));
+        }
+    }
+
+    /** Brings the question of a follower to the owner of its ballot, after a time in which another leader can be elected. */
+    private void askLeader(LogNode asker) {
+        AskerVote vote = asker.core().askerVote();
+        if (vote != null) {
+            Event question = new Event.ReadIndex(reads.ask(), false, false, asker.id, vote);
+            LogNode owner = (LogNode) cluster.nodes().get(vote.ballot().node() - 1);
+            long delayNanos = Network.exponential(addOperation, QUESTION_DELAY_NANOS);
+            cluster.queue().at(cluster.queue().now() + 1 + delayNanos, () -> owner.input(() -> owner.step(question)));
         }
     }
 

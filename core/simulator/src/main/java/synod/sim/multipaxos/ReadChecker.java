@@ -32,13 +32,12 @@ final class ReadChecker {
     }
 
     void ready(LogNode node, long token, long slot) {
-        Long least = deliveredAtStart.remove(token);
-        if (least != null) {
-            answered++;
-            if (slot < least) {
-                throw new LogViolationException("READ: n" + node.number + " would answer a read from slot " + slot
-                        + ", but slot " + least + " had been delivered when the read arrived");
-            }
+        answered++;
+        // A second answer can follow.
+        long least = deliveredAtStart.getOrDefault(token, 0L);
+        if (slot < least) {
+            throw new LogViolationException("READ: n" + node.number + " would answer a read from slot " + slot
+                    + ", but slot " + least + " had been delivered when the read arrived");
         }
     }
 

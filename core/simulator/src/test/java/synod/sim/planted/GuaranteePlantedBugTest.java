@@ -48,7 +48,7 @@ final class GuaranteePlantedBugTest {
                                 "a sync relies on the lease of the leader",
                                 Guarantee.FRESH_SYNC,
                                 "PaxosLog",
-                                "isLeaseEnough && !needsQuorum",
+                                "isLeaseEnough && confirmation == Confirmation.LEASE",
                                 "true"))),
                 new BugList(
                         "cutLeader",
@@ -66,7 +66,7 @@ final class GuaranteePlantedBugTest {
                                         "Turns",
                                         "if (isOpen) {\n            advance();",
                                         "if (isOpen) {")
-                                .and("PaxosLog", "isLeaseEnough && !needsQuorum", "true"))),
+                                .and("PaxosLog", "isLeaseEnough && confirmation == Confirmation.LEASE", "true"))),
                 new BugList("localSessions", ofLocalSessions()),
                 new BugList("zabGuarantees", ofZab()),
                 new BugList("pausingMaster", ofLocks()));

@@ -11,6 +11,7 @@ import synod.sim.multipaxos.LogSimulation;
 import synod.sim.multipaxos.LogSimulationSettings;
 import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
+import synod.sim.world.CountingScripts;
 import synod.sim.world.DelayedSnapshotScript;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
@@ -530,6 +531,14 @@ public final class Hunt {
 
     public static @Nullable String importedDiskMeetsLaggingServer(long seed) {
         return SwitchScripts.importedDiskMeetsLaggingServer(seed);
+    }
+
+    public static @Nullable String stallsBesideADistantFollower(long seed) {
+        return CountingScripts.stallsBesideADistantFollower(seed);
+    }
+
+    public static @Nullable String deposedLeaderKeepsAFollower(long seed) {
+        return CountingScripts.deposedLeaderKeepsAFollower(seed);
     }
 
     public static @Nullable String tornVote(long seed) {

@@ -61,8 +61,8 @@ final class IdentityScriptsPlantedBugTest {
                                 "a start waits for a slot that was rolled back",
                                 "the end of the catch-up",
                                 "ReadBarriers",
-                                "lowerOpening(token, slot);",
-                                "")
+                                "barrier.token < token && slot >= 0",
+                                "false")
                         .inScript("rollbackDuringACatchUp"),
                 PlantedBug.of(
                                 "a new timeline begins without a lineage",

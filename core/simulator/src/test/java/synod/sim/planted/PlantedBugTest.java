@@ -41,6 +41,9 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("blockedWrite", List.of(MemoryPlantedBugTest.ofBlockedWrite())),
                 new BugList("priorities", PriorityPlantedBugTest.bugs().toList()),
                 new BugList("conditions", ConditionsPlantedBugTest.bugs().toList()),
+                new BugList(
+                        "stallsBesideADistantFollower",
+                        CountingPlantedBugTest.bugs().toList()),
                 new BugList("locks", LockPlantedBugTest.bugs().toList()),
                 new BugList("mirrors", MirrorPlantedBugTest.bugs().toList()),
                 new BugList(

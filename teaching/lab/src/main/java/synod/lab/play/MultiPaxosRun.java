@@ -300,7 +300,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     }
 
     private Event proposal(Bytes command) {
-        return new Event.Propose(command, hasEarlyVotes);
+        return new Event.Propose(command, hasEarlyVotes, false);
     }
 
     private int running(Line line) {

@@ -53,6 +53,9 @@ final class PaxosCodec {
     /** Since feature level 6. */
     private static final int HEARTBEAT_WITH_GRACE = 28;
 
+    /** Since feature level 7. */
+    private static final int HEARTBEAT_ACK_WITH_DELIVERED = 29;
+
     /** Minimum size of an entry: slot, ballot, and the kind of the value. */
     private static final int SMALLEST_ENTRY = 8 + 9 + 1;
 
@@ -133,13 +136,17 @@ final class PaxosCodec {
     }
 
     private static void write(Message.HeartbeatAck ack, ByteWriter out) {
-        out.writeByte(HEARTBEAT_ACK);
+        boolean hasDelivered = ack.deliveredAtMost() != Message.HeartbeatAck.UNKNOWN;
+        out.writeByte(hasDelivered ? HEARTBEAT_ACK_WITH_DELIVERED : HEARTBEAT_ACK);
         Fields.writeBallot(ack.ballot(), out);
         out.writeLong(ack.round());
         out.writeLong(ack.chosenUpTo());
         Fields.writeNumbers(ack.generations(), out);
         out.writeLong(ack.diskId());
         out.writeLong(ack.membershipSlot());
+        if (hasDelivered) {
+            out.writeLong(ack.deliveredAtMost());
+        }
     }
 
     private static void write(Message.Chosen chosen, ByteWriter out) {
@@ -274,14 +281,15 @@ final class PaxosCodec {
             case HEARTBEAT -> decodeHeartbeat(in, false, false);
             case HEARTBEAT_WITH_LEASE -> decodeHeartbeat(in, true, false);
             case HEARTBEAT_WITH_GRACE -> decodeHeartbeat(in, true, true);
-            case HEARTBEAT_ACK ->
+            case HEARTBEAT_ACK, HEARTBEAT_ACK_WITH_DELIVERED ->
                 new Message.HeartbeatAck(
                         Fields.readBallot(in),
                         Fields.readNatural(in),
                         Fields.readSlot(in),
                         Fields.readNumbers(in),
                         in.readLong(),
-                        Fields.readSlot(in));
+                        Fields.readSlot(in),
+                        kind == HEARTBEAT_ACK ? Message.HeartbeatAck.UNKNOWN : Fields.readSlot(in));
             case CHOSEN -> new Message.Chosen(Fields.readBallot(in), Fields.readSlot(in));
             case TIMEOUT_NOW -> new Message.TimeoutNow(Fields.readBallot(in), Fields.readSlot(in));
             case LEARN_REQUEST -> new Message.LearnRequest(Fields.readSlot(in), Fields.readSlot(in));

@@ -10,6 +10,7 @@ import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.PeerState;
+import synod.multipaxos.AskerVote;
 import synod.multipaxos.ChangeMode;
 import synod.paxos.Ballot;
 import synod.replica.wire.peer.PeerMessage.MembersAnswer.Verdict;
@@ -47,6 +48,7 @@ public final class PeerCodec {
     private static final int PORTS = 129;
     private static final int PRIORITY = 130;
     private static final int RENEWAL = 131;
+    private static final int BARRIER_WITH_VOTE = 132;
 
     /** The index is the number on the wire. */
     private static final List<PeerState> STATES = List.of(
@@ -267,9 +269,31 @@ public final class PeerCodec {
     }
 
     private static void write(PeerMessage.QuorumBarrier barrier, ByteWriter out) {
-        out.writeByte(barrier.mayWait() ? ROUTINE_BARRIER : QUORUM_BARRIER);
+        AskerVote vote = barrier.vote();
+        out.writeByte(vote != null ? BARRIER_WITH_VOTE : barrier.mayWait() ? ROUTINE_BARRIER : QUORUM_BARRIER);
         out.writeLong(barrier.token());
         writeSessions(barrier.touches(), out);
+        if (vote != null) {
+            Ballot lineageId = vote.lineageId();
+            Fields.writeBallot(vote.ballot(), out);
+            Fields.writeNumbers(vote.generations(), out);
+            out.writeBoolean(lineageId != null);
+            if (lineageId != null) {
+                Fields.writeBallot(lineageId, out);
+            }
+        }
+    }
+
+    private static PeerMessage decodeBarrier(int kind, ByteReader in) throws MalformedBytesException {
+        long token = in.readLong();
+        PeerMessage.Touches touches = decodeTouches(in);
+        AskerVote vote = kind == BARRIER_WITH_VOTE
+                ? new AskerVote(
+                        Fields.readBallot(in),
+                        Fields.readNumbers(in),
+                        Fields.readFlag(in) ? Fields.readBallot(in) : null)
+                : null;
+        return new PeerMessage.QuorumBarrier(token, touches, kind == ROUTINE_BARRIER, vote);
     }
 
     private static void writeSessions(PeerMessage.Touches touches, ByteWriter out) {
@@ -332,8 +356,7 @@ public final class PeerCodec {
         return switch (kind) {
             case SUBMIT -> new PeerMessage.Submit(in.readSized());
             case TOUCHES -> decodeTouches(in);
-            case QUORUM_BARRIER, ROUTINE_BARRIER ->
-                new PeerMessage.QuorumBarrier(in.readLong(), decodeTouches(in), kind == ROUTINE_BARRIER);
+            case QUORUM_BARRIER, ROUTINE_BARRIER, BARRIER_WITH_VOTE -> decodeBarrier(kind, in);
             case BARRIER -> new PeerMessage.Barrier(in.readLong());
             case RENEWAL -> new PeerMessage.Renewal(in.readLong(), in.readLong(), in.readLong());
             case BARRIER_REPLY -> new PeerMessage.BarrierReply(in.readLong(), in.readLong());

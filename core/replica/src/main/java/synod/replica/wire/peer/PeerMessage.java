@@ -7,6 +7,7 @@ import synod.kernel.Bytes;
 import synod.kernel.Health;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.AskerVote;
 import synod.multipaxos.ChangeMode;
 import synod.multipaxos.Message;
 import synod.paxos.Ballot;
@@ -80,8 +81,13 @@ public sealed interface PeerMessage {
      * for a peer that supports the fourth feature level.
      *
      * @param mayWait true if the next regular round of heartbeats is early enough; only for a peer that supports the sixth level
+     * @param vote the sender's part of that quorum; only at the seventh level, and only for a barrier that may not wait
      */
-    record QuorumBarrier(long token, Touches touches, boolean mayWait) implements PeerMessage {}
+    record QuorumBarrier(
+            long token,
+            Touches touches,
+            boolean mayWait,
+            @Nullable AskerVote vote) implements PeerMessage {}
 
     /**
      * A {@link QuorumBarrier} for a session that waits for its attachment. It gets no answer if the leader has submitted the expiry of that
@@ -93,7 +99,7 @@ public sealed interface PeerMessage {
     record LeaderMissed() implements PeerMessage {}
 
     /**
-     * Answer to a barrier.
+     * Answer to a barrier. A second one with a lower slot can follow.
      *
      * @param token the token of the barrier
      * @param slot the slot to wait for; negative if the sender is not the leader

@@ -27,6 +27,9 @@ public final class UnverifiedMessages {
                     its.release(),
                     its.health());
         }
+        if (message instanceof PeerMessage.QuorumBarrier its) {
+            return new PeerMessage.QuorumBarrier(its.token(), its.touches(), its.mayWait(), null);
+        }
         if (!(message instanceof PeerMessage.Paxos paxos)) {
             return message instanceof PeerMessage.SnapshotChunk
                             || message instanceof PeerMessage.CopyReport

@@ -27,6 +27,7 @@ import synod.kernel.NodeId;
 import synod.kernel.PeerState;
 import synod.kernel.Quorums;
 import synod.kernel.WeightedQuorums;
+import synod.multipaxos.AskerVote;
 import synod.multipaxos.ChangeMode;
 import synod.multipaxos.Entry;
 import synod.multipaxos.LeaderTerm;
@@ -177,6 +178,7 @@ class PeerCodecTest {
         messages.add(
                 new Message.Heartbeat(ballot(), slot(), slot(), List.of(), Message.Heartbeat.FULL_LEASE, 200_000_000));
         messages.add(new Message.HeartbeatAck(ballot(), slot(), slot(), numbers()));
+        messages.add(new Message.HeartbeatAck(ballot(), slot(), slot(), numbers(), 0, slot(), slot()));
         messages.add(new Message.Chosen(ballot(), slot()));
         messages.add(new Message.TimeoutNow(ballot(), slot()));
         messages.add(new Message.LearnRequest(slot(), slot()));
@@ -225,7 +227,9 @@ class PeerCodecTest {
                 slot(), List.of(new PeerMessage.SilentSessions.Silence(random.nextLong(), random.nextLong(), slot()))));
         all.add(new PeerMessage.DigestRequest());
         all.add(new PeerMessage.QuorumBarrier(
-                random.nextLong(), new PeerMessage.Touches(random.longs(3).toArray()), random.nextBoolean()));
+                random.nextLong(), new PeerMessage.Touches(random.longs(3).toArray()), random.nextBoolean(), null));
+        AskerVote vote = new AskerVote(ballot(), numbers(), random.nextBoolean() ? ballot() : null);
+        all.add(new PeerMessage.QuorumBarrier(random.nextLong(), new PeerMessage.Touches(new long[0]), false, vote));
         all.add(new PeerMessage.DigestReply(slot(), random.nextLong()));
         all.add(new PeerMessage.ChangeMembers(
                 random.nextLong(), List.of(ChangeMode.values()).get(random.nextInt(3)), slot(), configuration()));

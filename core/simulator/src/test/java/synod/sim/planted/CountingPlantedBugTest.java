@@ -1,0 +1,46 @@
+package synod.sim.planted;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
+
+/** Breaks each rule by which a follower saves a round trip. */
+@Tag("full")
+final class CountingPlantedBugTest {
+    static Stream<PlantedBug> bugs() {
+        return Stream.of(
+                PlantedBug.of(
+                        "a follower takes the leader's vote for a quorum",
+                        "only on the disks",
+                        "multipaxos.Follower",
+                        "out.send(members.self(), vote);",
+                        "out.sendAhead(members.self(), vote);"),
+                PlantedBug.of(
+                        "the position of a read lacks the leader's votes",
+                        "linearizability",
+                        "LeaderReads",
+                        "new Read(question, votes.position(),",
+                        "new Read(question, learner.chosenUpTo(),"),
+                PlantedBug.of(
+                        "a position is lowered without the answers of all followers",
+                        "linearizability",
+                        "LeaderVotes",
+                        "voter.deliveredAtMost() : Long.MAX_VALUE",
+                        "voter.deliveredAtMost() : 0"),
+                PlantedBug.of(
+                                "each asker is a quorum with the leader",
+                                "linearizability",
+                                "multipaxos.Leader",
+                                "|| isConfirmedByAsker(asked, lineageId);",
+                                "|| (asked.asker() != null && !asked.mayWait());")
+                        .inScript("deposedLeaderKeepsAFollower"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void isFound(PlantedBug bug) throws Exception {
+        Hunt.SEARCH.assertFound("stallsBesideADistantFollower", bug);
+    }
+}
