@@ -36,6 +36,7 @@ public final class Library {
             "paxos-stale-proposer",
             "paxos-acceptor-loses-disk",
             "multipaxos-steady",
+            "multipaxos-follower-learns",
             "multipaxos-forward",
             "multipaxos-leader-change-with-gap",
             "multipaxos-catch-up",

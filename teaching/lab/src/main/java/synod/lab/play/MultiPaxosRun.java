@@ -77,6 +77,9 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     private final PaxosSettings settings;
     private final boolean hasEarlyVotes;
 
+    /** True if the leader sends its votes to the followers. */
+    private final boolean isDirect;
+
     /** The number of starts. A crash is a loss of power, so each start is another boot. */
     private long boots;
 
@@ -90,6 +93,9 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     MultiPaxosRun(Scenario scenario, Recorder recorder, long seed) {
         super(recorder, seed);
         for (Line line : scenario.settings()) {
+            if (line.verb().equals("direct") && line.rest().isEmpty()) {
+                continue;
+            }
             if (!line.verb().equals("durability")) {
                 throw line.wrong("\"" + line.verb() + "\" does not apply to multipaxos: all processes vote");
             }
@@ -97,7 +103,9 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
                 throw line.wrong("expected \"durability replicas\"; without this line, votes wait for the disk");
             }
         }
-        hasEarlyVotes = !scenario.settings().isEmpty();
+        hasEarlyVotes =
+                scenario.settings().stream().anyMatch(line -> line.verb().equals("durability"));
+        isDirect = scenario.settings().stream().anyMatch(line -> line.verb().equals("direct"));
         // Scenarios count on an election within a second, and their network has no long delays.
         PaxosSettings usual = PaxosSettings.defaults().withShortestSilence();
         settings = hasEarlyVotes ? withSmallWindow(usual) : usual;
@@ -152,6 +160,9 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
                 now());
         if (hasEarlyVotes) {
             core.inform(Notice.Allowed.EARLY_VOTES);
+        }
+        if (isDirect) {
+            core.inform(Notice.Allowed.COUNTING);
         }
         return core;
     }
@@ -300,7 +311,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     }
 
     private Event proposal(Bytes command) {
-        return new Event.Propose(command, hasEarlyVotes, false);
+        return new Event.Propose(command, hasEarlyVotes, isDirect);
     }
 
     private int running(Line line) {
