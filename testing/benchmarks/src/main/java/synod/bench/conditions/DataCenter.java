@@ -51,6 +51,11 @@ public final class DataCenter implements Surroundings {
         machines.onLaunch(index, process);
     }
 
+    /** Changes the delay of all links. */
+    public void setRoundTrip(int millis) {
+        network.changeAll(LinkQuality.roundTrip(millis));
+    }
+
     /** Fails if the servers have escaped the delays. */
     public void checkEffect() throws IOException {
         machines.checkEffect();

@@ -1,6 +1,7 @@
 package synod.bench.figures;
 
 import static synod.bench.figures.Section.CAPACITY;
+import static synod.bench.figures.Section.DISTANCE;
 import static synod.bench.figures.Section.DURABILITY;
 import static synod.bench.figures.Section.EVERYDAY;
 import static synod.bench.figures.Section.FAULTS;
@@ -23,6 +24,7 @@ import synod.bench.abuse.OverwriteBench;
 import synod.bench.conditions.Condition;
 import synod.bench.conditions.Conditions;
 import synod.bench.conditions.Gauge;
+import synod.bench.trial.Distance;
 import synod.bench.trial.LargeEnsemble;
 
 /** Makes the tables and the chart from the values of a run. Bold marks each figure in which Synod is behind. */
@@ -31,7 +33,7 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
     static final int README_ROUNDS = 5;
 
     /** Each of these has a block with its name, which states its own origin. All other blocks share one origin. */
-    private static final List<Section> SEPARATE = List.of(EVERYDAY, QUOTA, IDLE, SIZES, MILLIONS, OVERWRITE);
+    private static final List<Section> SEPARATE = List.of(DISTANCE, EVERYDAY, QUOTA, IDLE, SIZES, MILLIONS, OVERWRITE);
 
     /** A figure of both systems, with its name in the saved values. */
     private record Row(String label, Section section, String key, boolean isMoreBetter) {}
@@ -79,7 +81,11 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
     Map<String, String> readme() {
         StringBuilder text = head("Three servers and their clients on one machine", Samples.ZOOKEEPER, Samples.SYNOD);
         HEADLINES.forEach(row -> comparison(text, row.label, headline(row)));
-        return Map.of("headlines", signed(text.toString()));
+        Row write =
+                less("write at a follower, ms", DISTANCE, Distance.label(40, false, Distance.Operation.FOLLOWER_WRITE));
+        StringBuilder apart = head("Round trips of 40 ms between the servers", Samples.ZOOKEEPER, Samples.SYNOD);
+        comparison(apart, write.label, headline(write));
+        return Map.of("headlines", signed(text.toString()), DISTANCE.id(), apart.toString());
     }
 
     /** Returns true if this run replaces a block. Blocks with one origin change together, so that none names a wrong commit. */
@@ -113,6 +119,7 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
         blocks.put("disk", table("Both wait for the disk", durability("disk")));
         blocks.put("replicas", table("Neither waits for the disk", durability("replicas")));
         blocks.put("capacity", table("One server", CAPACITY_ROWS));
+        blocks.put(DISTANCE.id(), signed(distance()));
         blocks.put(EVERYDAY.id(), signed(everyday("Three servers", EVERYDAY)));
         blocks.put(QUOTA.id(), signed(everyday("Half a core per server", QUOTA)));
         blocks.put(IDLE.id(), signed(table("One server", IDLE_ROWS)));
@@ -199,6 +206,21 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
             line(text, cells);
         }
         return text.toString();
+    }
+
+    private String distance() {
+        List<String> tables = new ArrayList<>();
+        for (int millis : Distance.ROUND_TRIPS_MILLIS) {
+            List<Row> rows = new ArrayList<>();
+            for (boolean hasLoad : List.of(false, true)) {
+                for (Distance.Operation each : Distance.Operation.values()) {
+                    String label = (hasLoad ? "with load: " : "") + each.title;
+                    rows.add(less(label, DISTANCE, Distance.label(millis, hasLoad, each)));
+                }
+            }
+            tables.add(table("Round trips of " + millis + " ms; times in ms", rows));
+        }
+        return String.join("\n", tables);
     }
 
     private String history() {

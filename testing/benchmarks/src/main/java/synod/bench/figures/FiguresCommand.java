@@ -23,7 +23,7 @@ import synod.bench.system.Contender;
 @Command(
         name = "figures",
         description = {
-            "Measures the figures of the README and of the page Benchmarks, and writes them there; about 90 minutes.",
+            "Measures the figures of the README and of the page Benchmarks, and writes them there; about 100 minutes.",
             "It saves each round, and measures only the missing ones. Exits with 1 if a round has no result. It needs the"
                     + " C compiler cc."
         })
@@ -31,10 +31,10 @@ public final class FiguresCommand implements Benchmark {
     @Parameters(
             paramLabel = "SECTION",
             description = {
-                "speed, faults, capacity, everyday, quota, laggard, durability, idle, history, sizes, millions (needs"
+                "speed, faults, capacity, distance, everyday, quota, laggard, durability, idle, history, sizes, millions (needs"
                         + " 24 GiB of memory), overwrite (all).",
                 "everyday is a light load, and quota the same with half a core for each server, which needs the right to"
-                        + " create cgroups. These two, idle and the last three can be renewed without the others."
+                        + " create cgroups. These two, distance, idle and the last three can be renewed without the others."
             })
     List<String> names = new ArrayList<>();
 

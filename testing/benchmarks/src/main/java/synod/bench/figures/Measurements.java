@@ -26,6 +26,7 @@ import synod.bench.load.LoadScenario;
 import synod.bench.system.Contender;
 import synod.bench.system.CpuQuota;
 import synod.bench.system.Surroundings;
+import synod.bench.trial.Distance;
 import synod.bench.trial.Figure;
 import synod.bench.trial.LargeEnsemble;
 import synod.bench.trial.Trial;
@@ -83,6 +84,7 @@ record Measurements(Path home, @Nullable Contender baseline, Path folder, boolea
             case SPEED -> speed(step.round());
             case FAULTS -> conditions(isQuick ? QUICK_FAULTS : FAULTS, step.round());
             case CAPACITY -> capacity(step.round());
+            case DISTANCE -> distance(step.round());
             case EVERYDAY, QUOTA -> everyday(step);
             case LAGGARD -> conditions(LAGGARD, step.round());
             case DURABILITY -> durability();
@@ -164,6 +166,18 @@ record Measurements(Path home, @Nullable Contender baseline, Path folder, boolea
                 }
                 samples.add(name, COLUMNS.get(system), result.count());
             }
+        }
+        return samples;
+    }
+
+    private Samples distance(int round) throws IOException, InterruptedException {
+        Samples samples = new Samples();
+        for (int system : Contender.order(COLUMNS.size(), round)) {
+            Distance.measure(
+                    systems().get(system),
+                    folder,
+                    words(USUAL_OPTIONS),
+                    (label, value) -> addShown(samples, label, COLUMNS.get(system), value));
         }
         return samples;
     }

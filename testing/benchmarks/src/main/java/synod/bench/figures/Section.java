@@ -9,6 +9,7 @@ enum Section {
     SPEED(FigureTables.README_ROUNDS, 125),
     FAULTS(FigureTables.README_ROUNDS, 95),
     CAPACITY(FigureTables.README_ROUNDS, 55),
+    DISTANCE(FigureTables.README_ROUNDS, 95),
     EVERYDAY(2, 350),
     QUOTA(1, 360),
     LAGGARD(3, 30),

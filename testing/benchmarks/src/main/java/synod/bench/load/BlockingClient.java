@@ -172,6 +172,15 @@ public final class BlockingClient implements AutoCloseable {
         return error;
     }
 
+    /** Reads the next frame, which must be a watch event. */
+    public void receiveEvent() throws IOException {
+        int length = in.readInt();
+        if (in.readInt() != EVENT_XID) {
+            throw new IOException("the server sent a reply instead of an event");
+        }
+        in.skipNBytes(length - Integer.BYTES);
+    }
+
     /** Reads the next reply, which must not be an event. Returns its error code, or that of the first part of a failed multi. */
     public int receiveNext() throws IOException {
         byte[] bytes = new byte[in.readInt()];

@@ -23,7 +23,8 @@ import synod.bench.system.Contender;
 final class FiguresCommandTest {
     private static final RunOrigin ORIGIN = new RunOrigin("0123456789ab", "3.10.0", "2 x Abacus", "Java 17", false);
     private static final String END = "<!-- bench figures end -->\n";
-    private static final String README = "Before.\n<!-- bench figures: headlines -->\nstale\n" + END + "After.\n";
+    private static final String README = "Before.\n<!-- bench figures: headlines -->\nstale\n" + END
+            + "<!-- bench figures: distance -->\n" + END + "After.\n";
 
     @TempDir
     Path home;
@@ -83,7 +84,7 @@ final class FiguresCommandTest {
         assertThat(readme).startsWith("Before.\n").endsWith(END + "After.\n").contains(expected);
         assertThat(home.resolve(FigurePages.PAGE)).content().contains(expected);
         assertThat(keptBlocks(FigurePages.PAGE))
-                .containsExactly("everyday", "quota", "idle", "sizes", "millions", "overwrite");
+                .containsExactly("distance", "everyday", "quota", "idle", "sizes", "millions", "overwrite");
         assertThat(home.resolve(FigurePages.CHART)).content().contains("ZooKeeper 3,000", "Synod 6,000");
 
         assertThat(run("--write-only", "speed")).isZero();
