@@ -160,8 +160,7 @@ final class Follower {
                 learner.chosenUpTo(),
                 identityStore.generations(),
                 members.isVoter() ? 0 : identityStore.identity().diskId(),
-                isVoting ? storedMembershipSlot : 0,
-                votes.deliveredAtMost());
+                isVoting ? storedMembershipSlot : 0);
         out.sendAhead(from, lastAck);
     }
 

@@ -17,8 +17,12 @@ final class FollowerVotes {
     private final IdentityStore identityStore;
     private final VotingStatus votingStatus;
 
-    /** An earlier start of this replica can have delivered the slots up to this one, without a record of that. */
+    private final long startId;
+
+    /** An earlier start of this replica can have learnt the slots up to this one, under ballots up to that one. */
     private final long restoredUpTo;
+
+    private final Ballot restoredBallot;
 
     private boolean isAllowed;
 
@@ -27,22 +31,37 @@ final class FollowerVotes {
 
     private Message.Accepted leaders = NONE;
 
-    /** The last slot that was learnt from these votes. */
+    /** The withdrawals before that vote of the leader. */
+    private long leadersAfter;
+
+    /** The leader that the next two numbers are about. */
+    private Ballot followed = Ballot.ZERO;
+
+    private long withdrawals;
+
+    /** The last slot that was learnt from the votes. */
     private long learntUpTo;
 
+    /**
+     * @param startId an odd random number for this start
+     * @param restoredUpTo the last slot that the disk has had at this start
+     */
     FollowerVotes(
             MembershipIndex members,
             Acceptor acceptor,
             Learner learner,
             IdentityStore identityStore,
             VotingStatus votingStatus,
+            long startId,
             long restoredUpTo) {
         this.members = members;
         this.acceptor = acceptor;
         this.learner = learner;
         this.identityStore = identityStore;
         this.votingStatus = votingStatus;
+        this.startId = startId;
         this.restoredUpTo = restoredUpTo;
+        this.restoredBallot = acceptor.promised();
     }
 
     void allow() {
@@ -55,13 +74,46 @@ final class FollowerVotes {
         return isAllowed && votingStatus.isVoting() && members.quorums().isAcceptQuorum(pair);
     }
 
-    /** Takes a vote of this replica or of the leader, which is durable. */
-    void onVote(NodeId from, Message.Accepted vote) {
-        if (from.equals(members.self())) {
-            own = joined(own, vote);
-        } else if (vote.ballot().isAbove(leaders.ballot())
-                || (vote.ballot().equals(leaders.ballot()) && vote.lastSlot() > leaders.lastSlot())) {
+    /** Takes a vote of this replica, which is durable now. */
+    void onOwnVote(Message.Accepted vote) {
+        own = joined(own, vote);
+    }
+
+    /** Takes a vote of the leader. The caller has checked that this replica follows the sender, as for the next method. */
+    void onLeaderVote(NodeId from, Message.LeaderVote message, Effects<Message, Record, Value> out) {
+        Message.Accepted vote = message.vote();
+        follow(vote.ballot());
+        if (message.startId() != startId) {
+            answer(from, out);
+        } else if (message.withdrawals() >= withdrawals && vote.lastSlot() > leaders.lastSlot()) {
             leaders = vote;
+            leadersAfter = message.withdrawals();
+        }
+    }
+
+    void onWithdraw(NodeId from, Message.Withdraw message, Effects<Message, Record, Value> out) {
+        follow(message.ballot());
+        withdrawals = Math.max(withdrawals, message.number());
+        leaders = leadersAfter < withdrawals ? NONE : leaders;
+        answer(from, out);
+    }
+
+    private void follow(Ballot ballot) {
+        if (!ballot.equals(followed)) {
+            followed = ballot;
+            withdrawals = 0;
+            learntUpTo = 0;
+            leaders = NONE;
+        }
+    }
+
+    private void answer(NodeId leader, Effects<Message, Record, Value> out) {
+        // Without its vote, this replica may have lost what an earlier start has learnt.
+        if (votingStatus.isVoting()) {
+            long upTo = Math.max(learntUpTo, restoredBallot.isBelow(followed) ? 0 : restoredUpTo);
+            // Safe before the disk: no later start counts the votes for this one.
+            out.sendAhead(
+                    leader, new Message.Withdrawn(followed, withdrawals, upTo, startId, identityStore.generations()));
         }
     }
 
@@ -112,14 +164,7 @@ final class FollowerVotes {
     /** Returns the last delivered slot that is known to be chosen without these votes. So a round that ends there has its round trip. */
     long confirmedUpTo() {
         boolean isAhead =
-                learntUpTo > learner.watermark() && acceptor.promised().equals(leaders.ballot());
+                learntUpTo > learner.watermark() && acceptor.promised().equals(followed);
         return isAhead ? Math.min(learner.watermark(), learner.chosenUpTo()) : learner.chosenUpTo();
-    }
-
-    /** See {@link Message.HeartbeatAck#deliveredAtMost}. */
-    long deliveredAtMost() {
-        return isAllowed
-                ? Math.max(restoredUpTo, learner.chosenUpTo() + learner.missingSlots())
-                : Message.HeartbeatAck.UNKNOWN;
     }
 }

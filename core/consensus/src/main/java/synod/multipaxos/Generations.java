@@ -49,7 +49,9 @@ final class Generations {
     /** Returns the generations that come with a vote or with the identity of a voter; none for other messages. */
     static NodeNumbers in(Message message) {
         return switch (message) {
-            case Message.Accept _, Message.Chosen _, Message.Heartbeat _ -> NodeNumbers.NONE;
+            case Message.Accept _, Message.Chosen _, Message.Heartbeat _, Message.Withdraw _ -> NodeNumbers.NONE;
+            case Message.LeaderVote vote -> vote.vote().generations();
+            case Message.Withdrawn answer -> answer.generations();
             case Message.Accepted accepted -> accepted.generations();
             case Message.Written written -> written.vote().generations();
             case Message.HeartbeatAck ack -> ack.generations();

@@ -146,7 +146,7 @@ final class Heartbeats {
             voter.onFollowed(now);
         }
         if (ack.round() > voter.round() && sent.isKnown(ack.round())) {
-            voter.onRound(now, ack, sent.sentAt(ack.round()));
+            voter.onRound(now, ack.round(), sent.sentAt(ack.round()));
             count(now, out);
         }
     }
@@ -174,7 +174,7 @@ final class Heartbeats {
                 hasLease = true;
             }
         }
-        reads.onAnswers(confirmedRound, confirmedSentAt, out);
+        reads.onConfirmed(confirmedRound, confirmedSentAt, out);
     }
 
     // ---- leases
@@ -226,13 +226,9 @@ final class Heartbeats {
 
     // ---- reads
 
-    /**
-     * Answers a read after the next round, which starts after the read arrived.
-     *
-     * @param isConfirmed true if the read needs no round, because this node is known to have led when it arrived
-     */
-    void read(long now, Event.ReadIndex question, boolean isConfirmed, Effects<Message, Record, Value> out) {
-        if (reads.add(now, question, isConfirmed, round + 1, out) || (!isConfirmed && isOnlyMember())) {
+    /** Answers a read after the next round, which starts after the read arrived. */
+    void read(long now, Event.ReadIndex question, Effects<Message, Record, Value> out) {
+        if (reads.await(now, question, round + 1, out) && (!question.mayWait() || isOnlyMember())) {
             awaitedRound = round + 1;
             hurry();
             if (needsRound(now)) {

@@ -139,6 +139,7 @@ final class Leader {
     long deadline() {
         long beatAt = heartbeats.isOnlyMember() ? Long.MAX_VALUE : heartbeats.dueAt();
         long due = Math.min(beatAt, Math.min(watermarkAt, sender.repeatAt()));
+        due = Math.min(due, ownVotes.withdrawAt());
         return transfer == null ? due : Math.min(due, transfer.until());
     }
 
@@ -486,6 +487,8 @@ final class Leader {
         peer.onAnswer(now, ack);
         if (members.isVoter(from) && admit(from, ack.generations(), out)) {
             peer.onMembershipStored(ack.membershipSlot());
+            // The voter has counted a quorum, and its vote is lost. With a full disk it could not repeat that.
+            learner.onKnownChosen(Math.min(ack.chosenUpTo(), ownVotes.position()));
             heartbeats.onAck(now, peer, ack, out);
             pace.onAnswer(members.indexOf(from));
             reportCompletion(out);
@@ -528,6 +531,7 @@ final class Leader {
             return StepDownReason.SLOT_STALLED;
         }
         fill(now, acceptor.earlyVotes().doubtUpTo(), out);
+        ownVotes.onTick(now, out);
         if (transfer != null && now >= transfer.until()) {
             out.note(new ConsensusNote.TransferFailed(transfer.successor()));
             transfer = null;
@@ -558,7 +562,7 @@ final class Leader {
 
     /** Repeats all unanswered proposals, because messages may have been lost with the old connection. */
     void onLinkUp(long now, NodeId peer, Effects<Message, Record, Value> out) {
-        ownVotes.onLinkUp(peers.of(peer), out);
+        ownVotes.onLinkUp(peer, out);
         heartbeats.beat(now, out);
         if (members.isVoter(peer)) {
             sender.onLinkUp(now, peer, out);
@@ -575,8 +579,18 @@ final class Leader {
         if (asked.isLeaseEnough()) {
             heartbeats.onLeaseWanted(now);
         }
-        boolean isConfirmed = (asked.isLeaseEnough() && isLeaseValid(now)) || isConfirmedByAsker(asked, lineageId);
-        heartbeats.read(now, asked, isConfirmed, out);
+        if ((asked.isLeaseEnough() && isLeaseValid(now)) || isConfirmedByAsker(asked, lineageId)) {
+            reads.answer(asked, out);
+        } else {
+            heartbeats.read(now, asked, out);
+        }
+    }
+
+    void onWithdrawn(NodeId from, Message.Withdrawn answer, Effects<Message, Record, Value> out) {
+        if (admit(from, answer.generations(), out)) {
+            ownVotes.onWithdrawn(from, answer);
+            reads.onWithdrawn(out);
+        }
     }
 
     private boolean isConfirmedByAsker(Event.ReadIndex asked, @Nullable Ballot lineageId) {

@@ -3,7 +3,7 @@ package synod.multipaxos;
 import java.util.ArrayDeque;
 import synod.kernel.Effects;
 
-/** The questions for linearizable reads that wait at a leader, each for the first round of heartbeats that began after it. */
+/** The questions for linearizable reads that a leader has not settled yet. */
 final class LeaderReads {
     /** Maximum number of reads that wait for their answer. The leader refuses more. */
     private static final int MAX_UNCONFIRMED = 1 << 16;
@@ -25,27 +25,20 @@ final class LeaderReads {
         this.votes = votes;
     }
 
-    /**
-     * Takes a question.
-     *
-     * @param isConfirmed true if this node is known to have led when the read arrived
-     * @param round the next round
-     * @return true if a client waits for that round
-     */
-    boolean add(
-            long now, Event.ReadIndex question, boolean isConfirmed, long round, Effects<Message, Record, Value> out) {
+    /** Answers a question at once, because this node is known to have led when the read arrived. */
+    void answer(Event.ReadIndex question, Effects<Message, Record, Value> out) {
+        answer(new Read(question, votes.position(), 0, 0), out);
+    }
+
+    /** Lets a question wait for a round of heartbeats. Returns false if it is refused. */
+    boolean await(long now, Event.ReadIndex question, long round, Effects<Message, Record, Value> out) {
         Read read = new Read(question, votes.position(), round, now);
-        if (isConfirmed) {
-            answer(read, out);
-            // A prompt voter closes the slot sooner than a round could lower it.
-            return read.slot > learner.chosenUpTo() && !votes.areVotersPrompt(now);
-        }
         if (unconfirmed.size() >= MAX_UNCONFIRMED) {
             refuse(read, out);
             return false;
         }
         unconfirmed.addLast(read);
-        return !question.mayWait();
+        return true;
     }
 
     /**
@@ -54,7 +47,7 @@ final class LeaderReads {
      * @param round the newest round that an accept quorum has answered
      * @param sentAt the time at which it was sent
      */
-    void onAnswers(long round, long sentAt, Effects<Message, Record, Value> out) {
+    void onConfirmed(long round, long sentAt, Effects<Message, Record, Value> out) {
         while (!unconfirmed.isEmpty() && unconfirmed.getFirst().round <= round) {
             Read read = unconfirmed.removeFirst();
             if (sentAt < read.askedAt) {
@@ -63,29 +56,30 @@ final class LeaderReads {
             }
             answer(read, out);
         }
-        lowerAnswers(out);
+        while (!ahead.isEmpty() && ahead.getFirst().slot <= learner.chosenUpTo()) {
+            ahead.removeFirst();
+        }
     }
 
     private void answer(Read read, Effects<Message, Record, Value> out) {
-        out.note(new ConsensusNote.ReadReady(read.question.token(), read.slot, read.question.asker()));
-        if (read.slot > learner.chosenUpTo()) {
-            ahead.addLast(read);
+        long slot = Math.min(read.slot, votes.position());
+        out.note(new ConsensusNote.ReadReady(read.question.token(), slot, read.question.asker()));
+        if (slot > learner.chosenUpTo()) {
+            ahead.addLast(new Read(read.question, slot, read.round, read.askedAt));
             if (ahead.size() > MAX_AHEAD) {
                 ahead.removeFirst();
             }
         }
     }
 
-    private void lowerAnswers(Effects<Message, Record, Value> out) {
-        while (!ahead.isEmpty()) {
-            Read read = ahead.getFirst();
-            long lower = read.slot <= learner.chosenUpTo() ? read.slot : votes.deliveredBefore(read.round);
-            if (lower == Long.MAX_VALUE) {
-                return;
-            }
-            ahead.removeFirst();
-            if (lower < read.slot) {
-                out.note(new ConsensusNote.ReadReady(read.question.token(), lower, read.question.asker()));
+    /** Answers those reads again whose slot is above the position now. */
+    void onWithdrawn(Effects<Message, Record, Value> out) {
+        for (int i = ahead.size(); i > 0; i--) {
+            Read read = ahead.removeFirst();
+            if (read.slot > votes.position()) {
+                answer(read, out);
+            } else {
+                ahead.addLast(read);
             }
         }
     }

@@ -7,11 +7,15 @@ import synod.paxos.Ballot;
 
 /**
  * Sends the durable votes of a leader to the followers that are a quorum with it, see {@link FollowerVotes}. These may then answer a write
- * before the leader knows that it is chosen, so reads must wait for it. The votes therefore pause while such a slot could stay open for long.
+ * before the leader knows that it is chosen, so reads must wait for it. The votes therefore pause while such a slot could stay open for long,
+ * and the leader withdraws those for a slot that does.
  */
 final class LeaderVotes {
     /** A disk as fast as the leader's votes one round trip after it. Beyond two and this time, reads would lose more than writes gain. */
     private static final long JITTER_NANOS = 1_000_000L;
+
+    /** No start has this id, because the ids are odd. */
+    private static final long NO_START = 0;
 
     /** Measures how much later than the leader another voter has a slot on its disk, for one slot at a time. */
     private static final class Lag {
@@ -48,12 +52,28 @@ final class LeaderVotes {
         }
     }
 
+    /** A follower that is a quorum with the leader. */
+    private static final class Receiver {
+        final Progress voter;
+        long startId = NO_START;
+
+        /** It can have learnt the slots up to this one from the votes. */
+        long learntAtMost;
+
+        /** True from a vote until it has answered a later withdrawal. */
+        boolean isCounting;
+
+        Receiver(Progress voter) {
+            this.voter = voter;
+        }
+    }
+
     private final PaxosSettings settings;
     private final Learner learner;
     private final VoteFilter filter;
     private final Ballot ballot;
     private final List<Lag> lags;
-    private final List<Progress> receivers;
+    private final List<Receiver> receivers;
 
     /** The newest run of ordinary commands. */
     private long firstOrdinary;
@@ -62,6 +82,12 @@ final class LeaderVotes {
 
     /** The last vote that was sent. */
     private Message.Accepted sent;
+
+    /** The value of {@link #withdrawals} at that time. */
+    private long sentAfter;
+
+    private long withdrawals;
+    private long withdrawAt;
 
     LeaderVotes(MembershipIndex members, PaxosSettings settings, Learner learner, VoteFilter filter, Ballot ballot) {
         this.settings = settings;
@@ -75,6 +101,7 @@ final class LeaderVotes {
         this.lags = voters.stream().map(Lag::new).toList();
         this.receivers = voters.stream()
                 .filter(voter -> members.quorums().isAcceptQuorum(self | members.bit(voter.peer())))
+                .map(Receiver::new)
                 .toList();
     }
 
@@ -101,31 +128,81 @@ final class LeaderVotes {
             return;
         }
         long last = Math.min(durable, lastOrdinary);
-        if (last >= firstOrdinary && last > position() && !isLeaseInUse && areVotersPrompt(now)) {
+        if (last >= firstOrdinary
+                && last > Math.max(sent.lastSlot(), learner.chosenUpTo())
+                && !isLeaseInUse
+                && areVotersPrompt(now)) {
             sent = new Message.Accepted(ballot, firstOrdinary, last, filter.known());
+            sentAfter = withdrawals;
+            long roundTripNanos = 0;
             for (int i = 0; i < receivers.size(); i++) {
-                send(receivers.get(i).peer(), out);
+                Receiver receiver = receivers.get(i);
+                receiver.learntAtMost = last;
+                receiver.isCounting = true;
+                roundTripNanos = Math.max(roundTripNanos, receiver.voter.lastRoundTripNanos());
+                send(receiver, receiver.startId, out);
             }
+            withdrawAt = now + 2 * roundTripNanos + settings.heartbeatNanos();
         }
         for (int i = 0; i < lags.size(); i++) {
             lags.get(i).begin(now, durable);
         }
     }
 
-    /** Repeats an open vote. A follower that has lost a part of its data then does not take the leader for behind its own log. */
-    void onLinkUp(Progress peer, Effects<Message, Record, Value> out) {
-        if (sent.lastSlot() > learner.chosenUpTo() && receivers.contains(peer)) {
-            send(peer.peer(), out);
+    /** Shows an open vote, which nobody may count. A follower that has lost a part of its data then does not take the leader for behind its own log. */
+    void onLinkUp(NodeId peer, Effects<Message, Record, Value> out) {
+        for (Receiver receiver : receivers) {
+            if (receiver.voter.peer().equals(peer) && receiver.learntAtMost > learner.chosenUpTo()) {
+                send(receiver, NO_START, out);
+            }
         }
     }
 
-    private void send(NodeId to, Effects<Message, Record, Value> out) {
+    private void send(Receiver to, long startId, Effects<Message, Record, Value> out) {
         // Safe before the disk: the values of the vote are durable, and later records do not concern it.
-        out.sendAhead(to, sent);
+        out.sendAhead(to.voter.peer(), new Message.LeaderVote(sent, sentAfter, startId));
+    }
+
+    /** Returns the time for {@link #onTick}; {@link Long#MAX_VALUE} if no follower can count a vote for an open slot. */
+    long withdrawAt() {
+        for (int i = 0; sent.lastSlot() > learner.chosenUpTo() && i < receivers.size(); i++) {
+            if (receivers.get(i).isCounting) {
+                return withdrawAt;
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    /** Withdraws the votes if their slots stay open, and repeats that until all receivers have answered. */
+    void onTick(long now, Effects<Message, Record, Value> out) {
+        if (now < withdrawAt()) {
+            return;
+        }
+        withdrawals = sentAfter + 1;
+        withdrawAt = now + settings.retransmitNanos();
+        for (Receiver receiver : receivers) {
+            if (receiver.isCounting) {
+                // Safe before the disk: the message depends on no durable state.
+                out.sendAhead(receiver.voter.peer(), new Message.Withdraw(ballot, withdrawals));
+            }
+        }
+    }
+
+    /** Takes the answer of a voter. The caller has checked its generation. */
+    void onWithdrawn(NodeId from, Message.Withdrawn answer) {
+        for (Receiver receiver : receivers) {
+            if (receiver.voter.peer().equals(from)) {
+                receiver.startId = answer.startId();
+                if (answer.number() > sentAfter) {
+                    receiver.isCounting = false;
+                    receiver.learntAtMost = Math.min(receiver.learntAtMost, answer.learntUpTo());
+                }
+            }
+        }
     }
 
     /** Returns true if each other voter is there, and its disk is about as fast as the leader's. */
-    boolean areVotersPrompt(long now) {
+    private boolean areVotersPrompt(long now) {
         for (int i = 0; i < lags.size(); i++) {
             Lag lag = lags.get(i);
             Progress voter = lag.voter;
@@ -139,14 +216,9 @@ final class LeaderVotes {
 
     /** Returns the last slot that any replica can have delivered under this leader. */
     long position() {
-        return Math.max(learner.chosenUpTo(), sent.lastSlot());
-    }
-
-    /** Returns the last slot that a replica can have delivered before a round began; {@link Long#MAX_VALUE} until all receivers have answered it. */
-    long deliveredBefore(long round) {
         long last = learner.chosenUpTo();
-        for (Progress voter : receivers) {
-            last = Math.max(last, voter.round() >= round ? voter.deliveredAtMost() : Long.MAX_VALUE);
+        for (int i = 0; i < receivers.size(); i++) {
+            last = Math.max(last, receivers.get(i).learntAtMost);
         }
         return last;
     }

@@ -39,9 +39,15 @@ record LogParts(
                 members, settings, random, identityStore, acceptor, learner, restored, hosting.founding());
         PrepareHandler prepareHandler =
                 new PrepareHandler(members, settings, disk, acceptor, learner, identityStore, votingStatus, detector);
-        long restoredUpTo = Math.max(restart.log().last(), hosting.leftOutUpTo());
-        FollowerVotes followerVotes =
-                new FollowerVotes(members, acceptor, learner, identityStore, votingStatus, restoredUpTo);
+        long restoredUpTo = Math.max(restart.log().last(), Math.max(restart.forgotten(), hosting.leftOutUpTo()));
+        FollowerVotes followerVotes = new FollowerVotes(
+                members,
+                acceptor,
+                learner,
+                identityStore,
+                votingStatus,
+                TickRandom.mixed(restored.coin()) | 1,
+                restoredUpTo);
         Follower follower = new Follower(
                 members, settings, acceptor, learner, identityStore, votingStatus, prepareHandler, followerVotes);
         return new LogParts(

@@ -109,8 +109,7 @@ public sealed interface Message {
     }
 
     /**
-     * Phase 2b for consecutive slots. The voter sends it to the leader after the values are durable. The leader may send its own to
-     * the followers.
+     * Phase 2b for consecutive slots. The voter sends it after the values are durable.
      *
      * @param generations the generations that the sender knows, its own among them
      */
@@ -118,6 +117,27 @@ public sealed interface Message {
 
     /** An early vote: the kernel of the sender has the values. It counts only together with a vote of each other voter. */
     record Written(Accepted vote) implements Message {}
+
+    /**
+     * The durable vote of the leader, for a follower that is a quorum with it.
+     *
+     * @param withdrawals the number of the leader's last {@link Withdraw}; a later one makes this vote void
+     * @param startId only the start of the receiver with this id may count the vote, because the next one has forgotten the withdrawals
+     */
+    record LeaderVote(Accepted vote, long withdrawals, long startId) implements Message {}
+
+    /** Makes all earlier {@link LeaderVote}s void. The leader counts these messages from 1. */
+    record Withdraw(Ballot ballot, long number) implements Message {}
+
+    /**
+     * Answers a {@link Withdraw}, or a {@link LeaderVote} for another start of the sender.
+     *
+     * @param number the last withdrawal that this start of the sender has received
+     * @param learntUpTo no start of the sender has learnt a later slot from the votes of this leader
+     * @param generations the generations that the sender knows, its own among them
+     */
+    record Withdrawn(Ballot ballot, long number, long learntUpTo, long startId, NodeNumbers generations)
+            implements Message {}
 
     /** A replica sends this to itself after a {@link Record.EarlyVotes}. That record is durable when the message arrives. */
     record EarlyVotesStored(long upTo) implements Message {}
@@ -175,25 +195,10 @@ public sealed interface Message {
      * @param diskId the sender's disk id if it has no vote, so that it can become a voter; otherwise 0
      * @param membershipSlot slot of the newest membership that the sender has on its disk, with all slots up to it; 0 for
      *     the first one
-     * @param deliveredAtMost no start of the sender has delivered a later slot so far; {@link #UNKNOWN} below feature level 7
      */
     record HeartbeatAck(
-            Ballot ballot,
-            long round,
-            long chosenUpTo,
-            NodeNumbers generations,
-            long diskId,
-            long membershipSlot,
-            long deliveredAtMost)
+            Ballot ballot, long round, long chosenUpTo, NodeNumbers generations, long diskId, long membershipSlot)
             implements Message {
-        public static final long UNKNOWN = Long.MAX_VALUE;
-
-        /** Creates the answer of a replica that does not count the votes of the leader. */
-        public HeartbeatAck(
-                Ballot ballot, long round, long chosenUpTo, NodeNumbers generations, long diskId, long membershipSlot) {
-            this(ballot, round, chosenUpTo, generations, diskId, membershipSlot, UNKNOWN);
-        }
-
         /** Creates the answer of a voter of the first membership. */
         public HeartbeatAck(Ballot ballot, long round, long chosenUpTo, NodeNumbers generations) {
             this(ballot, round, chosenUpTo, generations, 0, 0);

@@ -456,6 +456,9 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
             case Message.Accept accept -> onAccept(now, from, accept, out);
             case Message.Accepted vote -> onAccepted(now, from, vote, out);
             case Message.Written vote -> onWritten(now, from, vote, out);
+            case Message.LeaderVote vote -> onLeaderVote(now, from, vote, out);
+            case Message.Withdraw withdraw -> onWithdraw(now, from, withdraw, out);
+            case Message.Withdrawn answer -> onWithdrawn(from, answer, out);
             case Message.Chosen chosen -> onChosen(now, from, chosen, out);
             case Message.Heartbeat heartbeat -> onHeartbeat(now, from, heartbeat, out);
             case Message.HeartbeatAck ack -> onHeartbeatAck(now, from, ack, out);
@@ -483,10 +486,8 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
 
     private void onAccepted(long now, NodeId from, Message.Accepted message, Effects<Message, Record, Value> out) {
         Leader leader = roles.leader();
-        boolean isOfPair =
-                from.equals(self) != (from.value() == message.ballot().node());
-        if (leader == null && isOfPair) {
-            followerVotes.onVote(from, message);
+        if (leader == null && from.equals(self) && message.ballot().node() != self.value()) {
+            followerVotes.onOwnVote(message);
         } else if (leader == null || !leader.ballot().equals(message.ballot())) {
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
         } else if (!members.isVoter(from)) {
@@ -500,6 +501,27 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
         Leader leader = roles.leader();
         if (leader != null && leader.ballot().equals(message.vote().ballot()) && members.isVoter(from)) {
             leader.onWritten(now, from, message.vote(), out);
+        } else {
+            out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
+        }
+    }
+
+    private void onLeaderVote(long now, NodeId from, Message.LeaderVote message, Effects<Message, Record, Value> out) {
+        if (roles.follow(now, from, message.vote().ballot(), out)) {
+            followerVotes.onLeaderVote(from, message, out);
+        }
+    }
+
+    private void onWithdraw(long now, NodeId from, Message.Withdraw message, Effects<Message, Record, Value> out) {
+        if (roles.follow(now, from, message.ballot(), out)) {
+            followerVotes.onWithdraw(from, message, out);
+        }
+    }
+
+    private void onWithdrawn(NodeId from, Message.Withdrawn message, Effects<Message, Record, Value> out) {
+        Leader leader = roles.leader();
+        if (leader != null && leader.ballot().equals(message.ballot()) && members.isVoter(from)) {
+            leader.onWithdrawn(from, message, out);
         } else {
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
         }

@@ -54,7 +54,6 @@ final class Progress {
     private long round;
 
     private long roundSentAt;
-    private long deliveredAtMost;
     private long lastRoundTripNanos;
     private long answeredAt = NEVER;
     private long diskId;
@@ -288,10 +287,9 @@ final class Progress {
     }
 
     /** Notes that a voter has granted the lease of a later round than before. */
-    void onRound(long now, Message.HeartbeatAck ack, long sentAt) {
-        round = ack.round();
+    void onRound(long now, long answered, long sentAt) {
+        round = answered;
         roundSentAt = sentAt;
-        deliveredAtMost = ack.deliveredAtMost();
         lastRoundTripNanos = now - sentAt;
         roundTrips.add(now, now - sentAt);
     }
@@ -334,11 +332,6 @@ final class Progress {
     /** Returns the time from the heartbeat of {@link #round} to its answer. */
     long lastRoundTripNanos() {
         return lastRoundTripNanos;
-    }
-
-    /** Returns the {@link Message.HeartbeatAck#deliveredAtMost} of {@link #round}. */
-    long deliveredAtMost() {
-        return deliveredAtMost;
     }
 
     long membershipSlot() {

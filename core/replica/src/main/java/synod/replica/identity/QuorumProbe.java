@@ -94,8 +94,8 @@ final class QuorumProbe extends Probe {
         Message content = message instanceof PeerMessage.Paxos paxos ? paxos.message() : null;
         if (content instanceof Message.IdentityReply reply) {
             answers.put(from, reply);
-        } else if (content instanceof Message.Accepted vote) {
-            leadersVote = vote;
+        } else if (content instanceof Message.LeaderVote vote) {
+            leadersVote = vote.vote();
         } else if (content instanceof Message.Heartbeat heartbeat) {
             // This server can have learnt a slot from the leader's vote, before the leader.
             long voted =

@@ -51,11 +51,6 @@ public interface CommandLog {
         return awaitRead(waiter);
     }
 
-    /** Like {@link #awaitRead}, for a waiter that only needs to know that a quorum follows the leader. It waits for no disk. */
-    default void awaitConfirmation(long waiter) {
-        awaitRead(waiter);
-    }
-
     /**
      * Like {@link #awaitRead}, but the leader first restarts the timer of a session, and answers only if it has submitted no expiry of it.
      * Needs feature level 7. With ZAB, no leader is asked.

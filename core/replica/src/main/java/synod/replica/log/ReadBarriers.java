@@ -49,12 +49,8 @@ public final class ReadBarriers {
 
     private final ArrayDeque<ReadBarrier> confirmed = new ArrayDeque<>();
     private final LongMap<LongConsumer> asked = new LongMap<>();
-
-    /** The barriers of this batch of inputs besides {@link #open}. */
-    private final List<ReadBarrier> special = new ArrayList<>();
-
+    private final List<ReadBarrier> openRenewals = new ArrayList<>();
     private @Nullable ReadBarrier open;
-    private @Nullable ReadBarrier openConfirmation;
     private SessionTimers timers = (session, attachment) -> false;
     private long lastToken;
 
@@ -77,25 +73,13 @@ public final class ReadBarriers {
         return barrier;
     }
 
-    /** Returns the barrier of this batch of inputs for {@link CommandLog#awaitConfirmation}. Any state passes it. */
-    public ReadBarrier openConfirmation() {
-        ReadBarrier barrier = openConfirmation;
-        if (barrier == null) {
-            barrier = new ReadBarrier(() -> Long.MAX_VALUE);
-            barrier.needsQuorum = true;
-            openConfirmation = barrier;
-            special.add(barrier);
-        }
-        return barrier;
-    }
-
     /** Returns a barrier of its own for {@link CommandLog#awaitRenewal}. */
     public ReadBarrier openRenewal(long session, long attachment, BooleanSupplier isWanted) {
         ReadBarrier barrier = new ReadBarrier(appliedSlot);
         barrier.renewedSession = session;
         barrier.renewedAttachment = attachment;
         barrier.isWanted = isWanted;
-        special.add(barrier);
+        openRenewals.add(barrier);
         return barrier;
     }
 
@@ -111,11 +95,10 @@ public final class ReadBarriers {
             open = null;
             askFirst(barrier, now);
         }
-        for (ReadBarrier other : special) {
-            askFirst(other, now);
+        for (ReadBarrier renewal : openRenewals) {
+            askFirst(renewal, now);
         }
-        special.clear();
-        openConfirmation = null;
+        openRenewals.clear();
         for (Remote remote : arrived) {
             log.readIndex(remote.token, remote.confirmation, remote.peer, remote.vote);
         }

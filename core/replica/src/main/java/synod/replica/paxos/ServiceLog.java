@@ -86,11 +86,6 @@ public final class ServiceLog implements CommandLog {
     }
 
     @Override
-    public void awaitConfirmation(long waiter) {
-        barriers.openConfirmation().await(service, waiter);
-    }
-
-    @Override
     public void awaitRenewal(long session, long attachment, BooleanSupplier isWanted, Runnable then) {
         barriers.openRenewal(session, attachment, isWanted).await(then);
     }

@@ -331,6 +331,10 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
         } else if (message instanceof Message.Accepted accepted) {
             cluster.ledger().onAcceptedSent(number, accepted.ballot(), accepted.firstSlot(), accepted.lastSlot());
         }
+        if (message instanceof Message.LeaderVote leaders) {
+            Message.Accepted vote = leaders.vote();
+            cluster.ledger().onAcceptedSent(number, vote.ballot(), vote.lastSlot(), vote.lastSlot());
+        }
         if (to.equals(id)) {
             input(() -> step(new Event.Received(id, message)));
         } else {

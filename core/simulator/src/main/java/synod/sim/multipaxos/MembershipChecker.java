@@ -82,6 +82,9 @@ final class MembershipChecker {
                         "asks for promises of a void ballot");
             }
             case Message.PreVote _,
+                    Message.LeaderVote _,
+                    Message.Withdraw _,
+                    Message.Withdrawn _,
                     Message.PreVoteReply _,
                     Message.Refused _,
                     Message.Heartbeat _,

@@ -20,21 +20,21 @@ final class CountingPlantedBugTest {
                 PlantedBug.of(
                         "the position of a read lacks the leader's votes",
                         "linearizability",
-                        "LeaderReads",
-                        "new Read(question, votes.position(),",
-                        "new Read(question, learner.chosenUpTo(),"),
+                        "LeaderVotes",
+                        "receiver.learntAtMost = last;",
+                        ""),
                 PlantedBug.of(
-                        "a position is lowered without the answers of all followers",
+                        "a position is lowered without the answers of the followers",
                         "linearizability",
                         "LeaderVotes",
-                        "voter.deliveredAtMost() : Long.MAX_VALUE",
-                        "voter.deliveredAtMost() : 0"),
+                        "withdrawals = sentAfter + 1;",
+                        "withdrawals = sentAfter + 1; receivers.forEach(each -> each.learntAtMost = 0);"),
                 PlantedBug.of(
                                 "each asker is a quorum with the leader",
                                 "linearizability",
                                 "multipaxos.Leader",
-                                "|| isConfirmedByAsker(asked, lineageId);",
-                                "|| (asked.asker() != null && !asked.mayWait());")
+                                "|| isConfirmedByAsker(asked, lineageId))",
+                                "|| (asked.asker() != null && !asked.mayWait()))")
                         .inScript("deposedLeaderKeepsAFollower"));
     }
 

@@ -96,7 +96,12 @@ final class RoundTripsTest {
             writer.send(WRITE, _ -> {});
             for (int i = 0; i < REPETITIONS / 2; i++) {
                 idle();
-                assertThat(nanosOf(clients.get(at), SYNC)).isLessThan(5 * DELAY_NANOS + 60 * MILLISECOND);
+                assertThat(nanosOf(clients.get(at), SYNC)).isLessThan(i == 0 ? 6 * DELAY_NANOS : 3 * DELAY_NANOS);
+                if (i == 2) {
+                    // The operator replaces one of the disks.
+                    servers.get(2).keepDown(true);
+                    servers.get(2).crashHere();
+                }
             }
             assertThat(writer.pending()).isOne();
         });
@@ -115,7 +120,7 @@ final class RoundTripsTest {
             long election = servers.get(1).replica().log().round();
             servers.get(0).crashHere();
             // The grace period, the pre-vote, both phases, and the write.
-            assertThat(nanosOf(clients.get(1), WRITE)).isLessThan(20 * delayNanos);
+            assertThat(nanosOf(clients.get(1), WRITE)).isLessThan(24 * delayNanos);
             assertThat(servers.get(1).replica().log().round()).isEqualTo(election + 1);
         });
     }

@@ -36,7 +36,7 @@ final class ChubbyRun extends CoreRun<ChubbyProcess, ChubbyMessage.Input, Chubby
     /** The messages that the picture shows. */
     private static final List<String> KINDS = List.of(
             ("OpenSession KeepAlive Open Create Acquire Release Read SetContent Lease Granted Content Done Error Write"
-                            + " Prepare Promise Accept Accepted NewGeneration GenerationReply LearnRequest Learned")
+                            + " Prepare Promise Accept Accepted LeaderVote NewGeneration GenerationReply LearnRequest Learned")
                     .split(" "));
 
     private static final List<String> ROLES = List.of("master", "replica", "safe", "jeopardy", "expired");

@@ -233,6 +233,8 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
                 Message.Accepted vote = written.vote();
                 yield words(vote.ballot(), slots(vote.firstSlot(), vote.lastSlot()));
             }
+            case Message.LeaderVote leaders ->
+                words(leaders.vote().ballot(), String.valueOf(leaders.vote().lastSlot()));
             case Message.Refused refused -> words(refused.higher(), "");
             case Message.Chosen chosen -> words(chosen.ballot(), "up to " + chosen.upTo());
             case Message.TimeoutNow timeout -> words(timeout.ballot(), "");
@@ -247,6 +249,8 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
                     Message.BootstrapDone _,
                     Message.IdentityRequest _,
                     Message.IdentityReply _,
+                    Message.Withdraw _,
+                    Message.Withdrawn _,
                     Message.MembershipStored _,
                     Message.EarlyVotesStored _,
                     Message.LineageReport _ -> new Words("", Tone.PLAIN, false);
@@ -435,6 +439,10 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
             }
             case ConsensusNote.Elected elected -> {
                 server.wasLeading = true;
+                if (isDirect) {
+                    // A leader sends no votes while it asks for a lease.
+                    core(node).inform(Notice.Allowed.SHORT_LEASES);
+                }
                 Ballot ballot = elected.ballot();
                 ballotEvent(Kind.STATE, node, "leads " + word(ballot), ballot);
             }
@@ -536,6 +544,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
                 "Promise",
                 "Accept",
                 "Accepted",
+                "LeaderVote",
                 "Written",
                 "Refused",
                 "Heartbeat",

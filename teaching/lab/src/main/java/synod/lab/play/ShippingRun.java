@@ -39,7 +39,7 @@ final class ShippingRun
     private static final String KEPT = "KEPT";
 
     private static final List<String> KINDS = List.of(
-            "Follow Refused Batch Ack Ping Heartbeat Ask Chunk Fence Fenced Close Prepare Promise Accept Accepted"
+            "Follow Refused Batch Ack Ping Heartbeat Ask Chunk Fence Fenced Close Prepare Promise Accept Accepted LeaderVote"
                     .split(" "));
 
     private final List<NodeId> mirror = new ArrayList<>();

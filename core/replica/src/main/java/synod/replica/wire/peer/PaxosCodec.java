@@ -53,8 +53,11 @@ final class PaxosCodec {
     /** Since feature level 6. */
     private static final int HEARTBEAT_WITH_GRACE = 28;
 
-    /** Since feature level 7. */
-    private static final int HEARTBEAT_ACK_WITH_DELIVERED = 29;
+    /** Since feature level 7, as are the next two. */
+    private static final int LEADER_VOTE = 29;
+
+    private static final int WITHDRAW = 30;
+    private static final int WITHDRAWN = 31;
 
     /** Minimum size of an entry: slot, ballot, and the kind of the value. */
     private static final int SMALLEST_ENTRY = 8 + 9 + 1;
@@ -67,6 +70,9 @@ final class PaxosCodec {
             case Message.Accept accept -> write(accept, out);
             case Message.Accepted accepted -> write(ACCEPTED, accepted, out);
             case Message.Written written -> write(WRITTEN, written.vote(), out);
+            case Message.LeaderVote vote -> write(vote, out);
+            case Message.Withdraw withdraw -> write(withdraw, out);
+            case Message.Withdrawn answer -> write(answer, out);
             case Message.Chosen chosen -> write(chosen, out);
             case Message.Heartbeat heartbeat -> write(heartbeat, out);
             case Message.HeartbeatAck ack -> write(ack, out);
@@ -119,6 +125,27 @@ final class PaxosCodec {
         Fields.writeNumbers(accepted.generations(), out);
     }
 
+    private static void write(Message.LeaderVote vote, ByteWriter out) {
+        write(LEADER_VOTE, vote.vote(), out);
+        out.writeLong(vote.withdrawals());
+        out.writeLong(vote.startId());
+    }
+
+    private static void write(Message.Withdraw withdraw, ByteWriter out) {
+        out.writeByte(WITHDRAW);
+        Fields.writeBallot(withdraw.ballot(), out);
+        out.writeLong(withdraw.number());
+    }
+
+    private static void write(Message.Withdrawn answer, ByteWriter out) {
+        out.writeByte(WITHDRAWN);
+        Fields.writeBallot(answer.ballot(), out);
+        out.writeLong(answer.number());
+        out.writeLong(answer.learntUpTo());
+        out.writeLong(answer.startId());
+        Fields.writeNumbers(answer.generations(), out);
+    }
+
     private static void write(Message.Heartbeat heartbeat, ByteWriter out) {
         boolean hasGrace = heartbeat.graceNanos() != 0;
         boolean hasLease = hasGrace || heartbeat.leaseNanos() != Message.Heartbeat.FULL_LEASE;
@@ -136,17 +163,13 @@ final class PaxosCodec {
     }
 
     private static void write(Message.HeartbeatAck ack, ByteWriter out) {
-        boolean hasDelivered = ack.deliveredAtMost() != Message.HeartbeatAck.UNKNOWN;
-        out.writeByte(hasDelivered ? HEARTBEAT_ACK_WITH_DELIVERED : HEARTBEAT_ACK);
+        out.writeByte(HEARTBEAT_ACK);
         Fields.writeBallot(ack.ballot(), out);
         out.writeLong(ack.round());
         out.writeLong(ack.chosenUpTo());
         Fields.writeNumbers(ack.generations(), out);
         out.writeLong(ack.diskId());
         out.writeLong(ack.membershipSlot());
-        if (hasDelivered) {
-            out.writeLong(ack.deliveredAtMost());
-        }
     }
 
     private static void write(Message.Chosen chosen, ByteWriter out) {
@@ -277,19 +300,27 @@ final class PaxosCodec {
             case EARLY_VOTES_STORED -> new Message.EarlyVotesStored(Fields.readSlot(in));
             case ACCEPT -> decodeAccept(in);
             case ACCEPTED -> decodeAccepted(in);
+            case LEADER_VOTE -> new Message.LeaderVote(decodeAccepted(in), Fields.readNatural(in), in.readLong());
+            case WITHDRAW -> new Message.Withdraw(Fields.readBallot(in), Fields.readNatural(in));
+            case WITHDRAWN ->
+                new Message.Withdrawn(
+                        Fields.readBallot(in),
+                        Fields.readNatural(in),
+                        Fields.readSlot(in),
+                        in.readLong(),
+                        Fields.readNumbers(in));
             case REFUSED -> new Message.Refused(Fields.readBallot(in), Fields.readBallot(in));
             case HEARTBEAT -> decodeHeartbeat(in, false, false);
             case HEARTBEAT_WITH_LEASE -> decodeHeartbeat(in, true, false);
             case HEARTBEAT_WITH_GRACE -> decodeHeartbeat(in, true, true);
-            case HEARTBEAT_ACK, HEARTBEAT_ACK_WITH_DELIVERED ->
+            case HEARTBEAT_ACK ->
                 new Message.HeartbeatAck(
                         Fields.readBallot(in),
                         Fields.readNatural(in),
                         Fields.readSlot(in),
                         Fields.readNumbers(in),
                         in.readLong(),
-                        Fields.readSlot(in),
-                        kind == HEARTBEAT_ACK ? Message.HeartbeatAck.UNKNOWN : Fields.readSlot(in));
+                        Fields.readSlot(in));
             case CHOSEN -> new Message.Chosen(Fields.readBallot(in), Fields.readSlot(in));
             case TIMEOUT_NOW -> new Message.TimeoutNow(Fields.readBallot(in), Fields.readSlot(in));
             case LEARN_REQUEST -> new Message.LearnRequest(Fields.readSlot(in), Fields.readSlot(in));

@@ -699,7 +699,7 @@ final class LockClients implements ClientSide, LockObserver {
                 // The command confirms the leadership too: a later one ends this master before the result arrives.
                 LockClients.this.submit(answer, new LockCommand.Renew(lease.session));
             } else {
-                log.awaitConfirmation(remember(answer));
+                log.awaitRead(remember(answer));
             }
         }
 

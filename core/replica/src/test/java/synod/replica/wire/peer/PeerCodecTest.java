@@ -178,7 +178,10 @@ class PeerCodecTest {
         messages.add(
                 new Message.Heartbeat(ballot(), slot(), slot(), List.of(), Message.Heartbeat.FULL_LEASE, 200_000_000));
         messages.add(new Message.HeartbeatAck(ballot(), slot(), slot(), numbers()));
-        messages.add(new Message.HeartbeatAck(ballot(), slot(), slot(), numbers(), 0, slot(), slot()));
+        messages.add(
+                new Message.LeaderVote(new Message.Accepted(ballot(), 3, 5, numbers()), slot(), random.nextLong()));
+        messages.add(new Message.Withdraw(ballot(), slot()));
+        messages.add(new Message.Withdrawn(ballot(), slot(), slot(), random.nextLong(), numbers()));
         messages.add(new Message.Chosen(ballot(), slot()));
         messages.add(new Message.TimeoutNow(ballot(), slot()));
         messages.add(new Message.LearnRequest(slot(), slot()));
