@@ -35,7 +35,7 @@ public sealed interface Event {
      *
      * @param command must not change
      * @param mayBeEarly true if the early votes of all voters may choose it
-     * @param isOrdinary true if a follower may learn it before the leader. All voters must understand {@link Notice.Allowed#COUNTING}
+     * @param isOrdinary true if a follower may learn it before the leader. All voters must understand {@link Message.LeaderVote}
      */
     record Propose(Bytes command, boolean mayBeEarly, boolean isOrdinary) implements Event {
         /** Proposes a command that needs the disks of a quorum, and that the leader learns first. */

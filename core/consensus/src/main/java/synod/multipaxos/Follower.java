@@ -84,7 +84,7 @@ final class Follower {
                 Message.Accepted vote = new Message.Accepted(message.ballot(), message.firstSlot(), last, generations);
                 acceptor.earlyVotes().vote(from, vote, lastBefore, out);
                 out.send(from, vote);
-                if (votes.isQuorumWith(message.ballot())) {
+                if (votes.awaitsOwnVotes(message.ballot())) {
                     out.send(members.self(), vote);
                 }
             }

@@ -74,6 +74,11 @@ final class FollowerVotes {
         return isAllowed && votingStatus.isVoting() && members.quorums().isAcceptQuorum(pair);
     }
 
+    /** Returns true if the leader of a ballot sends its votes, so that {@link #onOwnVote} is of use. */
+    boolean awaitsOwnVotes(Ballot ballot) {
+        return followed.equals(ballot);
+    }
+
     /** Takes a vote of this replica, which is durable now. */
     void onOwnVote(Message.Accepted vote) {
         own = joined(own, vote);

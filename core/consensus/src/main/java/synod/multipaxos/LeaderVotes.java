@@ -131,6 +131,7 @@ final class LeaderVotes {
         if (last >= firstOrdinary
                 && last > Math.max(sent.lastSlot(), learner.chosenUpTo())
                 && !isLeaseInUse
+                && isAnyDistant(now)
                 && areVotersPrompt(now)) {
             sent = new Message.Accepted(ballot, firstOrdinary, last, filter.known());
             sentAfter = withdrawals;
@@ -199,6 +200,15 @@ final class LeaderVotes {
                 }
             }
         }
+    }
+
+    private boolean isAnyDistant(long now) {
+        for (int i = 0; i < receivers.size(); i++) {
+            if (!receivers.get(i).voter.isNear(now)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns true if each other voter is there, and its disk is about as fast as the leader's. */

@@ -272,7 +272,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value> {
             }
             case LOG_MATCHING -> matching.allow();
             case EARLY_VOTES -> earlyVotes.allow();
-            case COUNTING -> followerVotes.allow();
+            case ASKER_VOTES -> followerVotes.allow();
         }
     }
 

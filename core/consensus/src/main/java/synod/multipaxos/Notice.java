@@ -13,8 +13,8 @@ public sealed interface Notice {
         LOG_MATCHING,
         /** This replica may vote before its disk has a value. */
         EARLY_VOTES,
-        /** This replica may count the votes of its leader, and give an {@link AskerVote}. */
-        COUNTING
+        /** This replica may give an {@link AskerVote}. */
+        ASKER_VOTES
     }
 
     /** The disk of this replica is an earlier state of itself. Its vote ends at once, and its roles in the next step. */

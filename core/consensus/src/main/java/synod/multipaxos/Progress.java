@@ -18,6 +18,9 @@ final class Progress {
     /** A link of 5 Mbit/s carries this within a third of a usual session timeout. */
     private static final long MAX_OBSERVER_BYTES = 2 << 20;
 
+    /** Below this round trip, a further message costs more than a saved round trip gains. */
+    private static final long NEAR_NANOS = 500_000L;
+
     private final NodeId peer;
     private final PaxosSettings settings;
     private final DeliveryMarks delivered;
@@ -55,6 +58,7 @@ final class Progress {
 
     private long roundSentAt;
     private long lastRoundTripNanos;
+    private long nearAt = NEVER;
     private long answeredAt = NEVER;
     private long diskId;
     private long membershipSlot;
@@ -291,6 +295,7 @@ final class Progress {
         round = answered;
         roundSentAt = sentAt;
         lastRoundTripNanos = now - sentAt;
+        nearAt = lastRoundTripNanos < NEAR_NANOS ? now : nearAt;
         roundTrips.add(now, now - sentAt);
     }
 
@@ -332,6 +337,11 @@ final class Progress {
     /** Returns the time from the heartbeat of {@link #round} to its answer. */
     long lastRoundTripNanos() {
         return lastRoundTripNanos;
+    }
+
+    /** Returns true if the link to a voter is very short. Its fastest recent answer shows that, because load delays the others. */
+    boolean isNear(long now) {
+        return now - nearAt < settings.longestSilenceNanos();
     }
 
     long membershipSlot() {

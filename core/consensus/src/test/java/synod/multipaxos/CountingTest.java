@@ -19,9 +19,10 @@ final class CountingTest {
 
     private TestReplica replica = TestReplica.voter();
     private long startId;
+    private long roundTripNanos = TestReplica.MILLISECOND;
 
     private void follow() {
-        replica.core.inform(Notice.Allowed.COUNTING);
+        replica.core.inform(Notice.Allowed.ASKER_VOTES);
         startId = answerTo(new Message.LeaderVote(VOTE, 0, 0)).startId();
         replica.receive(2, new Message.Accept(OF_TWO, 1, List.of(command("a")), 0));
     }
@@ -89,6 +90,7 @@ final class CountingTest {
     private Ballot lead() {
         Ballot ballot = replica.establish();
         replica.core.inform(Notice.Allowed.SHORT_LEASES);
+        replica.now += roundTripNanos;
         replica.receive(2, new Message.HeartbeatAck(ballot, 1, 1, NONE));
         replica.receive(3, new Message.HeartbeatAck(ballot, 1, 1, NONE));
         return ballot;
@@ -122,6 +124,12 @@ final class CountingTest {
         Ballot ballot = lead();
         replica.step(new Event.LinkDown(NodeId.of(3)));
         assertThat(votesFor(ballot, 2, true)).isEmpty();
+    }
+
+    @Test
+    void leaderSendsNoVoteOverVeryShortLinks() {
+        roundTripNanos /= 10;
+        assertThat(votesFor(lead(), 2, true)).isEmpty();
     }
 
     @Test

@@ -97,7 +97,7 @@ final class Proposer {
         switcher.endOfBatch(now, inFlight.isEmpty());
         log.holdCommands(now, isHeld);
         if (applier.featureLevel() >= FeatureLevel.SEVENTH) {
-            log.inform(Notice.Allowed.COUNTING);
+            log.inform(Notice.Allowed.ASKER_VOTES);
         }
         if (applier.featureLevel() >= FeatureLevel.SIXTH) {
             log.inform(Notice.Allowed.SHORT_LEASES);

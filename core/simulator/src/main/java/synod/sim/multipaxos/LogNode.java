@@ -231,7 +231,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
         try {
             reportDisk();
             core().step(nowNanos(), event, this);
-            core().inform(Notice.Allowed.COUNTING);
+            core().inform(Notice.Allowed.ASKER_VOTES);
             if (number % 2 == 0) {
                 // As in an upgrade, some leaders ask for the full lease in each round, and others only for what their
                 // reads need.

@@ -30,6 +30,7 @@ public final class CountingScripts {
             SimServer distant = followersOf(world).get(0);
             SimServer near = followersOf(world).get(1);
             world.network().setLink(leader.id, distant.id, new LinkCondition(100 * MILLISECOND, 0, 0));
+            world.runUntil(world.now() + 3 * SECOND);
             ClientConnection writer = connect(world, distant);
             ClientConnection reader = connect(world, leader);
             History history = new History();

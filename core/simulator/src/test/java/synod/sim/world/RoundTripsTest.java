@@ -152,7 +152,7 @@ final class RoundTripsTest {
         world.nodes().forEach(SimServer::start);
         world.form();
         new Conditions(2 * delayNanos, 0, 0, 0, 0, 0, true).applyTo(world, random);
-        world.runUntil(world.now() + 3 * SECOND);
+        world.runUntil(world.now() + 4 * SECOND);
         servers = world.nodes().stream()
                 .sorted(Comparator.comparing(server -> !server.isLeading()))
                 .toList();

@@ -161,9 +161,6 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         if (hasEarlyVotes) {
             core.inform(Notice.Allowed.EARLY_VOTES);
         }
-        if (isDirect) {
-            core.inform(Notice.Allowed.COUNTING);
-        }
         return core;
     }
 

@@ -41,6 +41,9 @@ public final class Distance {
 
     public static final List<Integer> ROUND_TRIPS_MILLIS = List.of(2, 40);
 
+    /** The servers remember the earlier round trips for a while. */
+    private static final int ADAPTATION_MILLIS = 3_200;
+
     private static final int SERVERS = 3;
     private static final int WRITES_PER_SECOND = 1_000;
 
@@ -72,6 +75,7 @@ public final class Distance {
             distance.warmUp();
             for (int millis : ROUND_TRIPS_MILLIS) {
                 place.setRoundTrip(millis);
+                Thread.sleep(ADAPTATION_MILLIS);
                 distance.measureAll(millis, false, figures);
                 distance.measureUnderLoad(millis, figures);
             }
