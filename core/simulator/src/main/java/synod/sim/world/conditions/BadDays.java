@@ -258,7 +258,8 @@ public final class BadDays implements Workload {
                         .forEach(node ->
                                 node.input(replica -> replica.members().transferLeadership(node.clock(), null)));
             }
-            world.runUntil(world.now() + 3 * SECOND + conditions.roundNanos());
+            // The time of a session stands still during an election, which needs up to three rounds.
+            world.runUntil(world.now() + 3 * SECOND + 3 * conditions.roundNanos());
         });
         settle(world);
         event.requireSessions();
