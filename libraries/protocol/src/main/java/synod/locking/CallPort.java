@@ -60,8 +60,8 @@ public interface CallPort<N> {
     /** Reads a node. */
     Pending<Read<N>> read(Attempt attempt, String path, Wish wish);
 
-    /** Creates an empty node. */
-    Pending<Done> create(Attempt attempt, String path, NodeKind kind);
+    /** Creates an empty node, and returns its instance. */
+    Pending<Long> create(Attempt attempt, String path, NodeKind kind);
 
     /** Reports that the client does not use a node any longer. */
     Pending<Done> closeNode(Attempt attempt, long instance);

@@ -48,7 +48,7 @@ public final class LockRequests<N> {
     /** Acquires the lock with a path, and creates its node if it is missing. The result is empty if the time is over. */
     public Pending<Optional<Grant>> acquire(String path, LockKind kind, TimeLimit limit) {
         return Pending.repeat(() -> nodes.resolveLock(path, limit)
-                .then(node -> acquire(port.instance(node), kind, limit))
+                .then(node -> acquire(node, kind, limit))
                 .recover(refusal -> {
                     if (!refusal.is(Kind.NO_NODE)) {
                         return emptyIfTimeOver(refusal);

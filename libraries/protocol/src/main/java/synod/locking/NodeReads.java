@@ -15,8 +15,8 @@ public final class NodeReads<N> {
 
     final NodeCache<N> cache = new NodeCache<>();
 
-    /** The last known nodes of locks. They can be outdated, because the master refuses a request for a deleted node. */
-    final NodeCache<N> lockNodes = new NodeCache<>();
+    /** The last known instances of the nodes of locks. They can be outdated, because the master refuses a request for a deleted node. */
+    final NodeCache<Long> lockNodes = new NodeCache<>();
 
     private final CallPort<N> port;
     private final ClientSession session;
@@ -54,38 +54,39 @@ public final class NodeReads<N> {
 
     /** Returns a node, and creates it if it is missing. */
     public Pending<N> resolve(String path, NodeKind kind) {
-        return Pending.repeat(() -> read(path).then(found -> orCreate(found, path, kind, TimeLimit.NONE)));
+        return Pending.repeat(() -> read(path)
+                .then(found -> found.isPresent()
+                        ? Pending.of(found.get())
+                        : create(path, kind, TimeLimit.NONE).then(created -> Pending.again())));
     }
 
     /**
-     * Returns the node of a lock, and creates it if it is missing. The master does not record these reads. So this client never delays
+     * Returns the instance of the node of a lock, and creates that node if it is missing. The master does not record these reads. So this client never delays
      * other locks, however many names it has used before it fails.
      */
-    Pending<N> resolveLock(String path, TimeLimit limit) {
-        NodeCache.Result<N> known = lockNodes.find(path);
+    Pending<Long> resolveLock(String path, TimeLimit limit) {
+        NodeCache.Result<Long> known = lockNodes.find(path);
         if (known != null) {
             return Pending.of(known.node().orElseThrow());
         }
-        return Pending.repeat(
-                        () -> fetch(path, Wish.NOTHING, limit).then(found -> orCreate(found, path, FOR_LOCK, limit)))
-                .map(node -> {
-                    lockNodes.add(path, Optional.of(node), lockNodes.events());
-                    return node;
+        return Pending.<Long>repeat(() -> fetch(path, Wish.NOTHING, limit)
+                        .then(found -> found.isPresent()
+                                ? Pending.of(found.map(port::instance))
+                                : create(path, FOR_LOCK, limit))
+                        .then(instance -> instance.isPresent() ? Pending.of(instance.get()) : Pending.again()))
+                .map(instance -> {
+                    lockNodes.add(path, Optional.of(instance), lockNodes.events());
+                    return instance;
                 });
-    }
-
-    /** Returns the found node, or creates one and asks for another round. */
-    private Pending<N> orCreate(Optional<N> found, String path, NodeKind kind, TimeLimit limit) {
-        return found.isPresent()
-                ? Pending.of(found.get())
-                : create(path, kind, limit).then(done -> Pending.again());
     }
 
     /**
      * Creates a node with the directories above it, unless it exists. This does not read the parent: while a failed client has a
      * directory in its cache, all changes in the directory wait.
+     *
+     * @return the new instance; empty if the node exists
      */
-    private Pending<Done> create(String path, NodeKind kind, TimeLimit limit) {
+    private Pending<Optional<Long>> create(String path, NodeKind kind, TimeLimit limit) {
         return createOne(path, kind, limit)
                 .recover(refusal -> refusal.is(Kind.NO_DIRECTORY)
                         ? create(
@@ -96,9 +97,10 @@ public final class NodeReads<N> {
                         : Pending.refused(refusal));
     }
 
-    private Pending<Done> createOne(String path, NodeKind kind, TimeLimit limit) {
+    private Pending<Optional<Long>> createOne(String path, NodeKind kind, TimeLimit limit) {
         return calls.repeat(limit, attempt -> port.create(attempt, path, kind))
-                .recover(refusal -> refusal.is(Kind.EXISTS) ? Pending.done() : Pending.refused(refusal));
+                .map(Optional::of)
+                .recover(refusal -> refusal.is(Kind.EXISTS) ? Pending.of(Optional.empty()) : Pending.refused(refusal));
     }
 
     /**

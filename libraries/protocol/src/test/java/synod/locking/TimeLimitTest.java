@@ -27,6 +27,7 @@ final class TimeLimitTest {
     private final List<LockHandle> released = new ArrayList<>();
     private long now = START;
     private boolean hasNode;
+    private final List<String> calls = new ArrayList<>();
 
     /** The master refuses this call in this way for some time. */
     private String refusedCall = "";
@@ -67,6 +68,13 @@ final class TimeLimitTest {
         assertThat(now - START).isEqualTo(endMillis * MILLISECOND);
         assertThat(background).allMatch(procedure -> procedure.get().isFinished());
         assertThat(released).as("withdrawn requests").hasSize(call.equals("acquire") ? 1 : 0);
+    }
+
+    /** Each call costs a round trip to the master, and another to its quorum. */
+    @Test
+    void newNodeIsNotReadAgain() {
+        assertThat(acquire(0)).map(grant -> grant.handle().node()).contains(2L);
+        assertThat(calls).containsExactly("read", "create", "acquire");
     }
 
     @Test
@@ -144,6 +152,7 @@ final class TimeLimitTest {
     /** Its first lease outlasts each test. */
     private final class Master implements MasterSearch.Directory, SessionPort, CallPort<Long>, SessionClient.Listener {
         private <T> Pending<T> answer(String call, Attempt attempt, Supplier<T> result) {
+            calls.add(call);
             if (!call.equals(refusedCall) || now - START >= refusedNanos) {
                 return Pending.of(result.get());
             }
@@ -157,10 +166,10 @@ final class TimeLimitTest {
         }
 
         @Override
-        public Pending<Done> create(Attempt attempt, String path, NodeKind kind) {
+        public Pending<Long> create(Attempt attempt, String path, NodeKind kind) {
             return answer("create", attempt, () -> {
                 hasNode = true;
-                return Done.DONE;
+                return 2L;
             });
         }
 

@@ -11,6 +11,7 @@ import synod.locking.Pending;
 import synod.locking.Pending.Done;
 import synod.locks.v1.AcquireRequest;
 import synod.locks.v1.CloseNodeRequest;
+import synod.locks.v1.CreateReply;
 import synod.locks.v1.CreateRequest;
 import synod.locks.v1.LocksGrpc;
 import synod.locks.v1.Mode;
@@ -71,7 +72,7 @@ final class GrpcCalls implements CallPort<FileState> {
     }
 
     @Override
-    public Pending<Done> create(Attempt attempt, String path, NodeKind kind) {
+    public Pending<Long> create(Attempt attempt, String path, NodeKind kind) {
         CreateRequest.Builder request = CreateRequest.newBuilder()
                 .setPath(path)
                 .setForLock(kind.isForLock())
@@ -81,7 +82,7 @@ final class GrpcCalls implements CallPort<FileState> {
                         attempt,
                         (stub, session) ->
                                 stub.create(request.setSession(session).build()))
-                .map(reply -> Done.DONE);
+                .map(CreateReply::getInstance);
     }
 
     @Override

@@ -242,7 +242,7 @@ final class SimLockPorts implements MasterSearch.Directory, SessionPort, CallPor
     }
 
     @Override
-    public Pending<Done> create(Attempt attempt, String path, NodeKind kind) {
+    public Pending<Long> create(Attempt attempt, String path, NodeKind kind) {
         Lifetime kept = kind.isForLock() ? Lifetime.FOR_LOCK : Lifetime.PERMANENT;
         LockCommand create = new LockCommand.Create(
                 attempt.session().id(),
@@ -251,7 +251,7 @@ final class SimLockPorts implements MasterSearch.Directory, SessionPort, CallPor
                 kind.isEphemeral() ? Lifetime.EPHEMERAL : kept,
                 Bytes.EMPTY,
                 null);
-        return submit(attempt, create).map(reply -> Done.DONE);
+        return submit(attempt, create).map(reply -> reply.value());
     }
 
     @Override
