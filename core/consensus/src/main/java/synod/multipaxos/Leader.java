@@ -581,6 +581,11 @@ final class Leader {
         }
         if ((asked.isLeaseEnough() && isLeaseValid(now)) || isConfirmedByAsker(asked, lineageId)) {
             reads.answer(asked, out);
+            NodeId asker = asked.asker();
+            if (asker != null && !window.isEmpty()) {
+                // The next watermark would wait for the open slots. Safe before the disk: chosen slots stay chosen.
+                out.sendAhead(asker, new Message.Chosen(ballot, learner.watermarkFor(asker)));
+            }
         } else {
             heartbeats.read(now, asked, out);
         }

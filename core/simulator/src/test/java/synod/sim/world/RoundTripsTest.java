@@ -62,6 +62,26 @@ final class RoundTripsTest {
         });
     }
 
+    /** The first write is chosen while the second waits for the disks, so no proposal carries the watermark. */
+    @Test
+    void syncAtANearFollowerWaitsForNoLaterWrite() {
+        run(3, 0, () -> {
+            long fsyncNanos = 40 * MILLISECOND;
+            servers.forEach(server -> world.setDisk(server, new DiskCondition(fsyncNanos, fsyncNanos, 0, 0)));
+            for (int i = 0; i < REPETITIONS; i++) {
+                idle();
+                world.timeline().after(fsyncNanos / 2, () -> clients.get(2).send(WRITE, _ -> {}));
+                AtomicLong waited = new AtomicLong(-1);
+                clients.get(0).send(WRITE, _ -> {
+                    long began = world.now();
+                    clients.get(1).send(SYNC, _ -> waited.set(world.now() - began));
+                });
+                world.await("the reply to a sync", SECOND, () -> waited.get() >= 0);
+                assertThat(waited.get()).isLessThan(MILLISECOND);
+            }
+        });
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 1", "2, 2"})
     void watchEventAtAFollower(int writer, int delays) {
