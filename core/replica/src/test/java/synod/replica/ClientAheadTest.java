@@ -6,7 +6,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
+import synod.multipaxos.Message;
 import synod.replica.log.CloseReason;
+import synod.replica.wire.peer.PeerMessage;
 import synod.service.zookeeper.ZooKeeperSettings;
 
 /** Clients that have seen a later zxid than their new server has. */
@@ -24,6 +26,8 @@ final class ClientAheadTest {
         Ensemble.Node leader = ensemble.leader();
         Ensemble.Node follower = ensemble.follower();
         TestClient first = TestClient.connect(ensemble, leader, 10_000);
+        ensemble.lost =
+                message -> message instanceof PeerMessage.Paxos paxos && paxos.message() instanceof Message.LeaderVote;
         long zxid = first.create("/a", "", 0).zxid();
         leader.crash();
         leader.cut = true;
