@@ -19,7 +19,7 @@ final class FollowerVotes {
 
     private final long startId;
 
-    /** An earlier start of this replica can have learnt the slots up to this one, under ballots up to that one. */
+    /** An earlier start of this replica can have learnt the slots up to this one from the leader of {@link #restoredBallot}. */
     private final long restoredUpTo;
 
     private final Ballot restoredBallot;
@@ -44,7 +44,7 @@ final class FollowerVotes {
 
     /**
      * @param startId an odd random number for this start
-     * @param restoredUpTo the last slot that the disk has had at this start
+     * @param unloadedUpTo the last slot of an earlier start that the log does not hold
      */
     FollowerVotes(
             MembershipIndex members,
@@ -53,15 +53,20 @@ final class FollowerVotes {
             IdentityStore identityStore,
             VotingStatus votingStatus,
             long startId,
-            long restoredUpTo) {
+            long unloadedUpTo) {
         this.members = members;
         this.acceptor = acceptor;
         this.learner = learner;
         this.identityStore = identityStore;
         this.votingStatus = votingStatus;
         this.startId = startId;
-        this.restoredUpTo = restoredUpTo;
         this.restoredBallot = acceptor.promised();
+        SlotLog log = acceptor.log();
+        long last = log.last();
+        while (last >= log.first() && log.ballotAt(last).isBelow(restoredBallot)) {
+            last--;
+        }
+        this.restoredUpTo = Math.max(last, unloadedUpTo);
     }
 
     void allow() {
@@ -113,9 +118,10 @@ final class FollowerVotes {
     }
 
     private void answer(NodeId leader, Effects<Message, Record, Value> out) {
-        // Without its vote, this replica may have lost what an earlier start has learnt.
+        // Without its vote, this replica may have lost what an earlier start has learnt. Its recovery delivers that
+        // again.
         if (votingStatus.isVoting()) {
-            long upTo = Math.max(learntUpTo, restoredBallot.isBelow(followed) ? 0 : restoredUpTo);
+            long upTo = Math.max(learner.chosenUpTo(), restoredBallot.isBelow(followed) ? 0 : restoredUpTo);
             // Safe before the disk: no later start counts the votes for this one.
             out.sendAhead(
                     leader, new Message.Withdrawn(followed, withdrawals, upTo, startId, identityStore.generations()));

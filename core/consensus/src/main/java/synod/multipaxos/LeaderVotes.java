@@ -141,7 +141,7 @@ final class LeaderVotes {
                 receiver.learntAtMost = last;
                 receiver.isCounting = true;
                 roundTripNanos = Math.max(roundTripNanos, receiver.voter.lastRoundTripNanos());
-                send(receiver, receiver.startId, out);
+                send(receiver.voter.peer(), receiver.startId, out);
             }
             withdrawAt = now + 2 * roundTripNanos + settings.heartbeatNanos();
         }
@@ -150,18 +150,16 @@ final class LeaderVotes {
         }
     }
 
-    /** Shows an open vote, which nobody may count. A follower that has lost a part of its data then does not take the leader for behind its own log. */
+    /** Shows an open vote, which nobody may count. A peer that has lost a part of its data then does not take the leader for behind its own log. */
     void onLinkUp(NodeId peer, Effects<Message, Record, Value> out) {
-        for (Receiver receiver : receivers) {
-            if (receiver.voter.peer().equals(peer) && receiver.learntAtMost > learner.chosenUpTo()) {
-                send(receiver, NO_START, out);
-            }
+        if (position() > learner.chosenUpTo()) {
+            send(peer, NO_START, out);
         }
     }
 
-    private void send(Receiver to, long startId, Effects<Message, Record, Value> out) {
+    private void send(NodeId to, long startId, Effects<Message, Record, Value> out) {
         // Safe before the disk: the values of the vote are durable, and later records do not concern it.
-        out.sendAhead(to.voter.peer(), new Message.LeaderVote(sent, sentAfter, startId));
+        out.sendAhead(to, new Message.LeaderVote(sent, sentAfter, startId));
     }
 
     /** Returns the time for {@link #onTick}; {@link Long#MAX_VALUE} if no follower can count a vote for an open slot. */

@@ -39,7 +39,7 @@ record LogParts(
                 members, settings, random, identityStore, acceptor, learner, restored, hosting.founding());
         PrepareHandler prepareHandler =
                 new PrepareHandler(members, settings, disk, acceptor, learner, identityStore, votingStatus, detector);
-        long restoredUpTo = Math.max(restart.log().last(), Math.max(restart.forgotten(), hosting.leftOutUpTo()));
+        long unloadedUpTo = Math.max(restart.forgotten(), hosting.leftOutUpTo());
         FollowerVotes followerVotes = new FollowerVotes(
                 members,
                 acceptor,
@@ -47,7 +47,7 @@ record LogParts(
                 identityStore,
                 votingStatus,
                 TickRandom.mixed(restored.coin()) | 1,
-                restoredUpTo);
+                unloadedUpTo);
         Follower follower = new Follower(
                 members, settings, acceptor, learner, identityStore, votingStatus, prepareHandler, followerVotes);
         return new LogParts(

@@ -133,7 +133,7 @@ public sealed interface Message {
      * Answers a {@link Withdraw}, or a {@link LeaderVote} for another start of the sender.
      *
      * @param number the last withdrawal that this start of the sender has received
-     * @param learntUpTo no start of the sender has learnt a later slot from the votes of this leader
+     * @param learntUpTo no start of the sender has learnt a later slot from the votes of this leader so far
      * @param generations the generations that the sender knows, its own among them
      */
     record Withdrawn(Ballot ballot, long number, long learntUpTo, long startId, NodeNumbers generations)

@@ -79,6 +79,20 @@ final class CountingTest {
     }
 
     @Test
+    void restartedFollowerHasLearntNoValueOfAnEarlierBallot() {
+        replica = TestReplica.voter(
+                TestReplica.accepted(ballot(1, 1), 2, command("old")), TestReplica.accepted(OF_TWO, 1, command("a")));
+        assertThat(answerTo(new Message.Withdraw(OF_TWO, 1)).learntUpTo()).isOne();
+    }
+
+    /** After the loss of its disk, it gets the slots of its earlier start in this way. */
+    @Test
+    void followerAlsoReportsSlotsFromAPeer() {
+        replica.receive(3, new Message.Learned(1, List.of(TestReplica.entry(1, OF_TWO, command("a"))), 1, 1));
+        assertThat(answerTo(new Message.Withdraw(OF_TWO, 1)).learntUpTo()).isOne();
+    }
+
+    @Test
     void followerConfirmsNoLeaderAfterAHigherPromise() {
         follow();
         assertThat(replica.core.askerVote()).isEqualTo(new AskerVote(OF_TWO, NONE, null));

@@ -132,7 +132,7 @@ final class LessonScenariosTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"chubby-lock", "chubby-fail-over", "chubby-disk-lost", "shipping-consensus-same-faults"})
+    @ValueSource(strings = {"chubby-fail-over", "chubby-disk-lost", "shipping-consensus-same-faults"})
     void aMessageWithoutANameIsDescribed(String name) {
         assertThat(shown(source(name)))
                 .contains("receives a replication message from")

@@ -116,7 +116,10 @@ final class SessionReports {
     }
 
     private void onAnswer(Sent answered, long slot) {
-        pacer.onReportAnswered(answered.transmitted, answered.report.ageNanos());
+        if (answered.slot == Long.MAX_VALUE) {
+            // A second answer, with a lower slot, says nothing about the link.
+            pacer.onReportAnswered(answered.transmitted, answered.report.ageNanos());
+        }
         // A link keeps the order.
         while (!inTransit.isEmpty() && inTransit.getFirst().token <= answered.token) {
             inTransit.removeFirst();
