@@ -45,7 +45,7 @@ public final class CountingScripts {
                 world.runUntil(world.now() + 150 * MILLISECOND);
                 world.network().cut(distant.id, leader.id, true);
                 awaitReply.run();
-                world.runUntil(world.now() + i * 300 * MILLISECOND);
+                world.runUntil(world.now() + i * 300L * MILLISECOND);
                 world.timeline().after(200 * MILLISECOND, world.network()::heal);
                 syncAndLook(world, reader, "/" + i, history);
                 world.nodes().forEach(node -> world.setDisk(node, DiskCondition.IDEAL));

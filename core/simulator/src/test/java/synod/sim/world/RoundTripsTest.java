@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.replica.paxos.PaxosLog;
 import synod.sim.host.SimServer;
 import synod.sim.world.conditions.Conditions;
 import synod.tree.CreateMode;
@@ -35,10 +37,12 @@ final class RoundTripsTest {
     private final SplittableRandom random = new SplittableRandom(1);
     private final AtomicLong eventAt = new AtomicLong();
     private final List<ClientConnection> clients = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // Each test begins with run.
     private World world;
 
     /** The leader first. */
-    private List<SimServer> servers;
+    private List<SimServer> servers = List.of();
 
     @ParameterizedTest
     @CsvSource({"3, 0, 2", "3, 1, 2", "5, 0, 2", "5, 1, 4"})
@@ -136,12 +140,13 @@ final class RoundTripsTest {
             for (long end = world.now() + 40 * SECOND; world.now() < end; idle()) {
                 nanosOf(clients.get(1), WRITE);
             }
-            assertThat(servers.get(1).replica().log().status().roundNanos()).isGreaterThanOrEqualTo(2 * delayNanos);
-            long election = servers.get(1).replica().log().round();
+            PaxosLog log = Objects.requireNonNull(servers.get(1).replica()).log();
+            assertThat(log.status().roundNanos()).isGreaterThanOrEqualTo(2 * delayNanos);
+            long election = log.round();
             servers.get(0).crashHere();
             // The grace period, the pre-vote, both phases, and the write.
             assertThat(nanosOf(clients.get(1), WRITE)).isLessThan(24 * delayNanos);
-            assertThat(servers.get(1).replica().log().round()).isEqualTo(election + 1);
+            assertThat(log.round()).isEqualTo(election + 1);
         });
     }
 
