@@ -78,6 +78,11 @@ public interface Machine {
         return false;
     }
 
+    /** Returns true if an operator has given the machine an earlier copy of a disk. */
+    default boolean hasRestoredDisk() {
+        return false;
+    }
+
     /** Returns the present probabilities of the faults of the disk. */
     default DiskFaults diskFaults() {
         return DiskFaults.NONE;

@@ -46,7 +46,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
 
     boolean hasOrderedReload;
 
-    /** True if a damaged disk has a seed, but no longer the record that its server has founded the ensemble with it. */
+    /** True if a damaged or restored disk has a seed, but no longer the record that its server has founded the ensemble with it. */
     private boolean hasLostItsFounding;
 
     private final Machine machine;
@@ -409,7 +409,8 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
 
     @Override
     public void note(Note note) {
-        hasLostItsFounding |= note instanceof ConsensusNote.SeedRejected && server.mayLoseDisk();
+        hasLostItsFounding |= note instanceof ConsensusNote.SeedRejected
+                && (server.mayLoseDisk() || server.machine.hasRestoredDisk());
         server.owner.onNote(server, note);
     }
 }

@@ -169,6 +169,7 @@ final class AllowedLosses {
                     new Restore(host.deployment, next.ensembleId, takenAt, world.timeline.now(), crossesMemberChange);
             world.trace(host + " gets a snapshot: " + restore);
             restores.add(restore);
+            host.hasRestoredDisk = true;
         }
         if (next != host.files.data) {
             onDiscarded(host.files.data);

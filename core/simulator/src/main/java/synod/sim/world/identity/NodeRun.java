@@ -100,6 +100,11 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
                 host.world.timeline,
                 new SeededMachine(host.world.timeline, host.world.random.split(), 0) {
                     @Override
+                    public boolean hasRestoredDisk() {
+                        return host.hasRestoredDisk;
+                    }
+
+                    @Override
                     public long fsyncNanos() {
                         return 3 * MILLISECOND;
                     }

@@ -53,6 +53,7 @@ final class SimHost {
     Predicate<PeerMessage> loses = message -> false;
 
     boolean isClone;
+    boolean hasRestoredDisk;
 
     /** True if the log has advised emptying a server that is to be added. */
     boolean refusesNewcomer;
