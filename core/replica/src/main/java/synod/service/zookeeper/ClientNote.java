@@ -24,11 +24,13 @@ public sealed interface ClientNote extends Note {
      *
      * @param silentMillis the minimum time since the client was last heard
      * @param isRevoked true if the servers have refused the client, at the request of an admin
+     * @param isFinal false if the session ends only with its {@link SessionExpired}, because a reconnect can still come first
      */
-    record SessionSilent(long session, int timeoutMillis, long silentMillis, boolean isRevoked) implements ClientNote {
-        /** Creates the note for a session that was not revoked. */
+    record SessionSilent(long session, int timeoutMillis, long silentMillis, boolean isRevoked, boolean isFinal)
+            implements ClientNote {
+        /** Creates the note for a local session. */
         public SessionSilent(long session, int timeoutMillis, long silentMillis) {
-            this(session, timeoutMillis, silentMillis, false);
+            this(session, timeoutMillis, silentMillis, false, true);
         }
 
         @Override

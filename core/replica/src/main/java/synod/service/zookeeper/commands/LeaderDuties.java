@@ -70,7 +70,8 @@ public final class LeaderDuties {
                 session,
                 state.sessions().timeoutMillis(session),
                 silentMillis,
-                state.sessions().isRevoked(session)));
+                state.sessions().isRevoked(session),
+                state.sessions().isZooKeeper()));
         expire(session, attachment);
     }
 

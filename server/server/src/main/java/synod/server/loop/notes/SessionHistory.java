@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,12 +79,17 @@ public final class SessionHistory {
         }
     }
 
+    private record Submitted(String reason, long at) {}
+
     private final StallHistory stalls;
     private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
     private final RateLimitedLog noticeLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
     private final Ring ends = new Ring();
     private final Ring connections = new Ring();
     private final ArrayDeque<SessionEndNote> lockEnds = new ArrayDeque<>();
+
+    /** The expiries that this server has submitted. A reconnect can still make one void, so the log waits for the result. */
+    private final SequencedMap<Long, Submitted> submitted = new LinkedHashMap<>();
 
     public SessionHistory(StallHistory stalls) {
         this.stalls = stalls;
@@ -103,9 +109,21 @@ public final class SessionHistory {
                     ? "an admin had asked for its end"
                     : "no message from the client for " + silent.silentMillis() + " ms (timeout "
                             + silent.timeoutMillis() + " ms)" + (stall == null ? "" : "; in that time, " + stall);
-            logExpiry(Long.toHexString(silent.session()), reason, now);
+            if (silent.isFinal()) {
+                logExpiry(Long.toHexString(silent.session()), reason, now);
+            } else {
+                submitted.putLast(silent.session(), new Submitted(reason, now));
+                if (submitted.size() > KEPT) {
+                    submitted.pollFirstEntry();
+                }
+            }
             ends.add(new Entry(wallMillis, silent.session(), "ended by this server: " + reason));
         } else if (note instanceof ClientNote.SessionExpired expired) {
+            Submitted own = submitted.remove(expired.session());
+            // After a longer time, the client has returned in between, and this expiry has another cause.
+            if (own != null && now - own.at < LOOK_BACK_NANOS) {
+                logExpiry(Long.toHexString(expired.session()), own.reason, now);
+            }
             boolean isRecent = Math.abs(wallMillis - expired.atMillis()) < RECENT_MILLIS;
             String stall = isRecent ? stalls.within(now, LOOK_BACK_NANOS, runningFsyncNanos) : null;
             ends.add(new Entry(expired.atMillis(), expired.session(), "expired", stall));

@@ -60,6 +60,18 @@ final class OperatorLogTest {
     }
 
     @Test
+    void sessionWhoseClientReturnsInTimeIsNotLoggedAsExpired() {
+        SessionHistory history = new SessionHistory(new StallHistory());
+        history.onNote(new ClientNote.SessionSilent(7, 4_000, 4_100, false, false), SECOND_NANOS, 0, 0);
+        history.onNote(new ClientNote.SessionSilent(8, 4_000, 4_200, false, false), SECOND_NANOS, 0, 0);
+        history.onNote(new ClientNote.SessionExpired(8, 0), 2 * SECOND_NANOS, 0, 0);
+        assertThat(lines())
+                .singleElement()
+                .asString()
+                .contains("session 0x8 expired: no message from the client for 4200 ms");
+    }
+
+    @Test
     void manyExpiredSessionsDoNotFillTheLog() {
         SessionHistory history = new SessionHistory(new StallHistory());
         for (int session = 1; session <= 1_000; session++) {
