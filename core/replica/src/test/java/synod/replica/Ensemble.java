@@ -559,7 +559,7 @@ final class Ensemble {
 
         @Override
         public void storeSnapshotChunk(long slot, long offset, long total, Bytes bytes) {
-            SnapshotTransfers.Stored stored = storage().snapshots().store(slot, offset, bytes);
+            SnapshotTransfers.Stored stored = storage().snapshots().store(slot, offset, total, bytes);
             pending.add(() -> replica().onSnapshotChunkStored(slot, stored.nextOffset(), stored.complete()));
         }
 

@@ -125,9 +125,9 @@ public final class SnapshotWork {
     }
 
     /** With a full disk there is no answer, and the node repeats the fetch later. */
-    public void storeChunk(long slot, long offset, Bytes bytes) {
+    public void storeChunk(long slot, long offset, long total, Bytes bytes) {
         unlessFull(() -> {
-            SnapshotTransfers.Stored stored = transfers.store(slot, offset, bytes);
+            SnapshotTransfers.Stored stored = transfers.store(slot, offset, total, bytes);
             events.onChunkStored(slot, stored.nextOffset(), stored.complete());
         });
     }

@@ -146,8 +146,12 @@ public final class SnapshotTransfers {
         store.release(slot);
     }
 
-    /** Stores a piece that a peer sent. The last piece completes the snapshot and makes it the newest. */
-    public Stored store(long slot, long offset, Bytes bytes) {
+    /**
+     * Stores a piece that a peer sent. The last piece completes the snapshot and makes it the newest.
+     *
+     * @param total the length of the peer's file
+     */
+    public Stored store(long slot, long offset, long total, Bytes bytes) {
         Receiver current = receiver;
         if (current == null || current.slot() != slot) {
             current = store.receive(slot);
@@ -160,6 +164,13 @@ public final class SnapshotTransfers {
                 current.install(store.trimmableBelow());
                 receiver = null;
                 return new Stored(current.nextOffset(), true);
+            }
+            if (current.nextOffset() >= total) {
+                // A damaged length lets a block wait for bytes beyond the end. A new receiver has only the good blocks.
+                current.close();
+                receiver = null;
+                current = store.receive(slot);
+                receiver = current;
             }
             return new Stored(current.nextOffset(), false);
         } catch (DiskFullException e) {

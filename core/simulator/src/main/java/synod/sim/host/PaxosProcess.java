@@ -110,7 +110,7 @@ final class PaxosProcess extends SimProcess implements Ports {
     @Override
     public void storeSnapshotChunk(long slot, long offset, long total, Bytes bytes) {
         server.effect();
-        files().snapshots.storeChunk(slot, offset, bytes);
+        files().snapshots.storeChunk(slot, offset, total, bytes);
     }
 
     @Override

@@ -32,29 +32,49 @@ final class SnapshotFetchTest {
         return new SimDisk(Chance.of(new SplittableRandom(1)));
     }
 
-    @Test
-    void pieceWithoutRoomIsStoredAgain() {
+    private static Bytes snapshotFile() {
         SnapshotStore origin = SnapshotStore.open(newDisk());
         Writer writer = origin.begin(SnapshotInfo.of(SLOT, 1, Bytes.EMPTY));
         Bytes content = Bytes.wrap(new byte[3_000]);
         writer.write(content);
         writer.commit();
-        Bytes file = new SnapshotTransfers(origin, new JournalReader(newDisk(), 1))
+        return new SnapshotTransfers(origin, new JournalReader(newDisk(), 1))
                 .read(SLOT, 0, 1 << 20)
                 .bytes();
+    }
+
+    /** The last block then seems to lack bytes, which the peer does not have. */
+    @Test
+    void fileWithADamagedLengthIsFetchedAgain() {
+        Bytes file = snapshotFile();
+        byte[] damaged = file.toArray();
+        // The length of the first block grows by 16 KiB.
+        damaged[6] ^= 0x40;
+        SimDisk disk = newDisk();
+        SnapshotTransfers transfers = new SnapshotTransfers(SnapshotStore.open(disk), new JournalReader(disk, 1));
+
+        assertThat(transfers.store(SLOT, 0, file.length(), Bytes.wrap(damaged)))
+                .isEqualTo(new SnapshotTransfers.Stored(0, false));
+        assertThat(transfers.store(SLOT, 0, file.length(), file).complete()).isTrue();
+    }
+
+    @Test
+    void pieceWithoutRoomIsStoredAgain() {
+        Bytes file = snapshotFile();
         SimDisk disk = newDisk();
         SnapshotTransfers transfers = new SnapshotTransfers(SnapshotStore.open(disk), new JournalReader(disk, 1));
         int next = file.length() - 1;
-        transfers.store(SLOT, 0, file.slice(0, next));
+        transfers.store(SLOT, 0, file.length(), file.slice(0, next));
 
         disk.capacity(0);
-        assertThatThrownBy(() -> transfers.store(SLOT, file.length() - 1, file.slice(file.length() - 1, 1)))
+        assertThatThrownBy(
+                        () -> transfers.store(SLOT, file.length() - 1, file.length(), file.slice(file.length() - 1, 1)))
                 .isInstanceOf(DiskFullException.class);
         disk.capacity(Long.MAX_VALUE);
-        SnapshotTransfers.Stored stored = transfers.store(SLOT, next, file.slice(next, 1));
+        SnapshotTransfers.Stored stored = transfers.store(SLOT, next, file.length(), file.slice(next, 1));
         if (!stored.complete()) {
             next = (int) stored.nextOffset();
-            stored = transfers.store(SLOT, next, file.slice(next, file.length() - next));
+            stored = transfers.store(SLOT, next, file.length(), file.slice(next, file.length() - next));
         }
 
         assertThat(stored.complete()).isTrue();

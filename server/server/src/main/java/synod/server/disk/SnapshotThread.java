@@ -110,8 +110,8 @@ public final class SnapshotThread implements AutoCloseable {
         queue.add(() -> transfers.markWrongState(slot));
     }
 
-    public void storeChunk(long slot, long offset, Bytes bytes) {
-        queue.add(() -> work.storeChunk(slot, offset, bytes));
+    public void storeChunk(long slot, long offset, long total, Bytes bytes) {
+        queue.add(() -> work.storeChunk(slot, offset, total, bytes));
     }
 
     private static final class LoggedProblems implements SnapshotWork.Problems {

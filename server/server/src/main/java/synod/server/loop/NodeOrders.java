@@ -287,7 +287,7 @@ final class NodeOrders implements Ports, ZabPorts {
     @Override
     public void storeSnapshotChunk(long slot, long offset, long total, Bytes bytes) {
         if (snapshots != null) {
-            snapshots.storeChunk(slot, offset, bytes);
+            snapshots.storeChunk(slot, offset, total, bytes);
         }
     }
 
